@@ -72,7 +72,7 @@ script-module:
 	GOOS=wasip1 GOARCH=wasm CGO_ENABLED=0 go build -buildmode=c-shared -buildvcs=false -trimpath -ldflags '-s -w' \
 		-o bin/overtime-predict.wasm ./game/script/internal/predictor
 	GOOS=js GOARCH=wasm CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags '-s -w' \
-		-o bin/overtime-local.wasm ./game/script/internal/localhost
+		-o bin/overtime-local.wasm ./cmd/overtime/internal/localhost
 	cat "$$(go env GOROOT)/lib/wasm/wasm_exec.js" >bin/overtime-local-exec.js
 
 # PLATFORMS is all, or a list such as linux-x64,darwin-arm64. Each further one compiles for minutes.

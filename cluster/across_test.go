@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
@@ -299,7 +299,7 @@ func TestKeyOfAMatchThatIsNotHere(t *testing.T) {
 	for state, want := range map[directory.State]int{directory.Running: 503, directory.Lost: 410, directory.Ended: 201} {
 		id := peers.NewID("m") // which this node knows from the directory only
 		nodetest.Inside(n).Router.Directory().Apply(time.Now(), []directory.Record{{Match: id, Epoch: 2, Since: 1, Seq: 1, Owner: "other", State: state}})
-		if err := nodetest.Inside(n).Failover.Host(t.Context(), failover.Order{Match: id, Spec: admin.MatchSpec{Game: "tag"}}); (err == nil) != (want == 201) {
+		if err := nodetest.Inside(n).Failover.Host(t.Context(), failover.Order{Match: id, Spec: vocab.MatchSpec{Game: "tag"}}); (err == nil) != (want == 201) {
 			t.Errorf("%v: %v, want status %d", state, err, want)
 		}
 		if nodetest.Inside(n).Host.Count() != 0 {

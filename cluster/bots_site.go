@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/overtime-server/overtime/bots/seatbots"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
@@ -60,7 +60,7 @@ func (s botSite) State() seatbots.SiteState {
 }
 
 func (s botSite) Create(ctx context.Context) (string, error) {
-	spec := admin.MatchSpec{Game: s.cfg.Games[0].Name, Labels: map[string]string{host.OpenLabel: "true"}}
+	spec := vocab.MatchSpec{Game: s.cfg.Games[0].Name, Labels: map[string]string{host.OpenLabel: "true"}}
 	order := failover.Order{Match: peers.NewID("m"), Spec: spec}
 	return order.Match, s.failover.Host(ctx, order)
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game"
 )
@@ -60,7 +60,7 @@ func (n *Node) wakeWorlds(ctx context.Context, game string) (failed error) {
 				time.Sleep(100 * time.Millisecond)
 			}
 			_, err = n.router.Running(ctx, m.ID)
-			if after = m.ID; err != nil && !errors.Is(err, admin.ErrNotFound) {
+			if after = m.ID; err != nil && !errors.Is(err, vocab.ErrNotFound) {
 				failed = err
 			}
 		}

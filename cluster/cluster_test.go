@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // show returns what a node's API says of a match.
-func show(t *testing.T, n *cluster.Node, match string) (m admin.Match) {
+func show(t *testing.T, n *cluster.Node, match string) (m vocab.Match) {
 	t.Helper()
 	a := nodetest.Insist(t, "GET", n.AdminURL()+"/v1/matches/"+match, "")
 	if a.Status != 200 {
@@ -31,7 +31,7 @@ func listMatches(t *testing.T, n *cluster.Node, query string) (ids []string) {
 	next := ""
 	for pages := 0; pages == 0 || next != ""; pages++ {
 		var page struct {
-			Matches []admin.Match
+			Matches []vocab.Match
 			Next    string
 			Missing []string
 		}

@@ -143,7 +143,7 @@ type Config struct {
 	// ReplayMaxAge is the age at which a replay is deleted, unless a report holds it. The default is 7 days.
 	ReplayMaxAge time.Duration
 
-	// Queues names a file with the configuration of the matchmaking queues; see package matchmaker. Without it, every
+	// Queues names a file with the configuration of the matchmaking queues; see MATCHMAKING.md. Without it, every
 	// queue has the default configuration.
 	Queues string
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -110,7 +110,7 @@ func onDelete(ctx context.Context, node *cluster.Node, ids []string) error {
 		}
 	}
 	town, err := node.Lookup(ctx, "market", "town")
-	if errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, vocab.ErrNotFound) {
 		return nil
 	} else if err == nil {
 		_, err = cluster.Invoke(ctx, node, town, Forget, ids)

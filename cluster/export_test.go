@@ -2,7 +2,7 @@ package cluster
 
 import (
 	"github.com/overtime-server/overtime/cluster/internal/base/listener/certificate"
-	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
+	"github.com/overtime-server/overtime/cluster/internal/players/queuefile"
 )
 
 const WireVersion = wireVersion
@@ -13,4 +13,4 @@ type TicketList = ticketList
 
 func (n *Node) SetServing(on bool)             { n.serving.Store(on) }
 func (n *Node) Certificate() *certificate.File { return n.cert }
-func (n *Node) Queues() *files.Queues          { return n.queues.Load() }
+func (n *Node) Queues() *queuefile.Queues      { return n.queues.Load() }

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 )

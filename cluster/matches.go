@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -64,7 +64,7 @@ var ErrGuestToken = playerapi.ErrGuestToken
 // the match ends, unless it is unattended, can sleep or is a world. Create returns an error if m is invalid or no
 // node has capacity.
 func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
-	spec := admin.MatchSpec{
+	spec := vocab.MatchSpec{
 		Game: m.Game, Seats: m.Seats, Rounds: m.Rounds, PauseSeconds: int(m.Pause / time.Second), Labels: map[string]string{},
 		SeatHoldSeconds: int((m.SeatHold + time.Second - 1) / time.Second), Name: m.Name, Replay: m.Replay,
 	}
@@ -73,7 +73,7 @@ func (n *Node) Create(ctx context.Context, m Match) (id string, err error) {
 		spec.Settings = m.Settings
 	}
 	if m.Pause%time.Second != 0 {
-		return "", fmt.Errorf("%w: the pause must be whole seconds, got %v", admin.ErrInvalid, m.Pause)
+		return "", fmt.Errorf("%w: the pause must be whole seconds, got %v", vocab.ErrInvalid, m.Pause)
 	}
 	if err := spec.Check(); err != nil {
 		return "", err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game"
@@ -93,7 +94,7 @@ func TestStopIsGraceful(t *testing.T) {
 	if got := p.Client.Stats().Closes; got[schema.CloseUnavailable] != 1 || len(p.End) > 0 {
 		t.Errorf("the player saw close codes %v, want one %d; ended: %v", got, schema.CloseUnavailable, len(p.End) > 0)
 	}
-	if _, err := nodetest.Inside(n).Players.Seat(t.Context(), nodetest.Inside(n).Config.Games[0], "late"); !errors.Is(err, admin.ErrDraining) {
+	if _, err := nodetest.Inside(n).Players.Seat(t.Context(), nodetest.Inside(n).Config.Games[0], "late"); !errors.Is(err, vocab.ErrDraining) {
 		t.Errorf("a place on a stopped node: %v", err)
 	}
 
@@ -226,18 +227,18 @@ func TestOperatorSeesMatches(t *testing.T) {
 	seed := uint64(7)
 	var ids []string
 	for range 3 {
-		made, err := o.CreateMatch(t.Context(), admin.MatchSpec{Game: "tag", Seats: 5, TickHz: 60, Seed: &seed, Labels: map[string]string{"a": "b"}}, "")
+		made, err := o.CreateMatch(t.Context(), vocab.MatchSpec{Game: "tag", Seats: 5, TickHz: 60, Seed: &seed, Labels: map[string]string{"a": "b"}}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		ids = append(ids, made.ID)
 	}
 	for _, c := range []struct {
-		spec admin.MatchSpec
+		spec vocab.MatchSpec
 		want error
 	}{
-		{admin.MatchSpec{Game: "chess"}, admin.ErrGame},
-		{admin.MatchSpec{Game: "tag"}, admin.ErrFull},
+		{vocab.MatchSpec{Game: "chess"}, vocab.ErrGame},
+		{vocab.MatchSpec{Game: "tag"}, vocab.ErrFull},
 	} {
 		if _, err := o.CreateMatch(t.Context(), c.spec, ""); !errors.Is(err, c.want) {
 			t.Errorf("%+v: %v, want %v", c.spec, err, c.want)
@@ -246,24 +247,24 @@ func TestOperatorSeesMatches(t *testing.T) {
 	if err := o.DeleteMatch(ids[0]); err != nil {
 		t.Fatal(err)
 	}
-	for _, bad := range []admin.MatchSpec{{Seats: 256}, {TickHz: 129}, {Game: "arena", Settings: []byte(`{"minutes":-1}`)}} {
-		if _, err := o.CreateMatch(t.Context(), bad, ""); !errors.Is(err, admin.ErrInvalid) {
-			t.Errorf("%+v: %v, want %v", bad, err, admin.ErrInvalid)
+	for _, bad := range []vocab.MatchSpec{{Seats: 256}, {TickHz: 129}, {Game: "arena", Settings: []byte(`{"minutes":-1}`)}} {
+		if _, err := o.CreateMatch(t.Context(), bad, ""); !errors.Is(err, vocab.ErrInvalid) {
+			t.Errorf("%+v: %v, want %v", bad, err, vocab.ErrInvalid)
 		}
 	}
 	m, err := o.Match(ids[0])
 	if err != nil || m.Outcome != "finished" || m.State != "ended" {
 		t.Errorf("a deleted match is %+v, %v", m, err)
 	}
-	if err := o.DeleteMatch(ids[0]); !errors.Is(err, admin.ErrNotFound) {
+	if err := o.DeleteMatch(ids[0]); !errors.Is(err, vocab.ErrNotFound) {
 		t.Errorf("deleted again: %v", err)
 	}
 	m, err = o.Match(ids[1])
 	if err != nil || m.Seats != 5 || m.TickHz != 60 || m.Labels["a"] != "b" || m.Owner != nodetest.Inside(n).ID || m.State != "waiting" || m.Scores == nil {
 		t.Errorf("a running match is %+v, %v", m, err)
 	}
-	first, more, _ := o.Matches(t.Context(), admin.MatchQuery{Limit: 1})
-	rest, none, _ := o.Matches(t.Context(), admin.MatchQuery{After: first[0].ID, Limit: 10})
+	first, more, _ := o.Matches(t.Context(), vocab.MatchQuery{Limit: 1})
+	rest, none, _ := o.Matches(t.Context(), vocab.MatchQuery{After: first[0].ID, Limit: 10})
 	if len(first) != 1 || !more || len(rest) != 1 || none || rest[0].ID <= first[0].ID {
 		t.Errorf("pages of two matches: %v, more %v; %v, more %v", first, more, rest, none)
 	}
@@ -274,7 +275,7 @@ func TestOperatorSeesMatches(t *testing.T) {
 
 func TestQuickplayUsesOpenMatches(t *testing.T) {
 	n := nodetest.Start(t, nil)
-	made, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Labels: map[string]string{host.OpenLabel: "true"}}, "")
+	made, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Labels: map[string]string{host.OpenLabel: "true"}}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -286,7 +287,7 @@ func TestQuickplayUsesOpenMatches(t *testing.T) {
 func TestTokensJoin(t *testing.T) {
 	n := nodetest.Start(t, nil)
 	o := nodetest.Inside(n).Operator
-	made, err := o.CreateMatch(t.Context(), admin.MatchSpec{}, "")
+	made, err := o.CreateMatch(t.Context(), vocab.MatchSpec{}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -302,10 +303,10 @@ func TestTokensJoin(t *testing.T) {
 	if w := nodetest.Join(t, o.PlayerURL("localhost"), tokens["eve"]).Welcomed(); !w.Spectator {
 		t.Errorf("welcome of a spectator: %+v", w)
 	}
-	if _, err := o.Tokens("none", nil); !errors.Is(err, admin.ErrNotFound) {
+	if _, err := o.Tokens("none", nil); !errors.Is(err, vocab.ErrNotFound) {
 		t.Errorf("tokens for no match: %v", err)
 	}
-	if _, err := o.Tokens(id, []admin.Player{{ID: "with space"}}); !errors.Is(err, admin.ErrInvalid) {
+	if _, err := o.Tokens(id, []admin.Player{{ID: "with space"}}); !errors.Is(err, vocab.ErrInvalid) {
 		t.Errorf("token for a bad id: %v", err)
 	}
 	var refused *client.CloseError

@@ -16,19 +16,19 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
 // listResults returns what a node lists of the matches that are over, page by page, when all nodes have answered. It checks that they come in
 // the order that is promised: by the millisecond in which they ended, and then by id.
-func listResults(t *testing.T, n *cluster.Node, query string) (list []admin.Match) {
+func listResults(t *testing.T, n *cluster.Node, query string) (list []vocab.Match) {
 	t.Helper()
 	next := ""
 	for pages := 0; pages == 0 || next != ""; pages++ {
 		var page struct {
-			Results []admin.Match
+			Results []vocab.Match
 			Next    string
 			Missing []string
 		}
@@ -57,7 +57,7 @@ func TestResultsOfOneMillisecond(t *testing.T) {
 	at := time.Now().UTC().Truncate(time.Millisecond)
 	var want []string
 	for i := range 12 {
-		m := admin.Match{ID: fmt.Sprintf("m%02d", i*7%12), Game: "tag", State: "ended", Outcome: "finished"}
+		m := vocab.Match{ID: fmt.Sprintf("m%02d", i*7%12), Game: "tag", State: "ended", Outcome: "finished"}
 		m.Ended = at.Add(time.Duration(i*7%12/5) * time.Millisecond) // by five
 		if err := nodetest.Inside(n).Results.Keep("another", results.Backup{Result: m}); err != nil {
 			t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/schema"
@@ -63,7 +63,7 @@ func TestOperatorControlsAMatch(t *testing.T) {
 	}
 	wantStatus(t, nodetest.Do(t, "POST", base+"/"+id+"/admin", `[1]`), 202)
 	nodetest.WantProblem(t, nodetest.Do(t, "POST", base+"/"+id+"/admin", `"`+strings.Repeat("x", 70_000)+`"`), 413)
-	var m admin.Match
+	var m vocab.Match
 	ended := wantStatus(t, nodetest.Do(t, "POST", base+"/"+id+"/end", `{"result":{"winner":"b"}}`), 200)
 	if err := json.Unmarshal(ended.Body, &m); err != nil || string(m.Result) != `{"winner":"b"}` || m.Outcome != "finished" || m.Ended.Before(m.Started) {
 		t.Errorf("ended as %s", ended.Body)
@@ -136,14 +136,14 @@ func TestOperatorOfACluster(t *testing.T) {
 func TestOperatorMeetsAMove(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nil)
-	made, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Game: "tag"}, "")
+	made, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Game: "tag"}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	h := nodetest.Inside(n).Host.Get(made.ID)
 	h.Retire(loop.OverMoved, "moved")
 	<-h.Gone()
-	if err := h.Submit(t.Context(), func() error { return h.Pause(true) }); !errors.Is(err, admin.ErrBusy) {
+	if err := h.Submit(t.Context(), func() error { return h.Pause(true) }); !errors.Is(err, vocab.ErrBusy) {
 		t.Errorf("pausing a match that moves: %v", err)
 	}
 	for method, path := range map[string]string{"GET": "", "DELETE": "", "POST": "/tokens"} {

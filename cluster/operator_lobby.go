@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // lobbyStatus is the lobby as the node that answers sees it.
@@ -27,7 +28,7 @@ func (o operator) lobbyRoutes() []admin.Route {
 			"Get the lobby's quorum status, as seen by this node", o.getLobby),
 		admin.Op("removeDeadNodes", "POST /v1/lobby/remove-dead-nodes", http.StatusOK,
 			"Remove the nodes that this node cannot reach, so that the rest form a quorum", o.removeDeadNodes).
-			Fails(admin.ErrDraining),
+			Fails(vocab.ErrDraining),
 	}
 }
 
@@ -44,7 +45,7 @@ func (o operator) removeDeadNodes(c *admin.Call, _ struct{}) (removedNodes, erro
 	return removedNodes{append([]string{}, removed...)}, err
 }
 
-func (o operator) lobbyCounters() *admin.LobbyCounters {
+func (o operator) lobbyCounters() *vocab.LobbyCounters {
 	s := o.lobby.Status()
-	return &admin.LobbyCounters{Available: s.Serving, Voters: len(s.Voters), Reachable: s.Reachable}
+	return &vocab.LobbyCounters{Available: s.Serving, Voters: len(s.Voters), Reachable: s.Reachable}
 }

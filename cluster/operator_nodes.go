@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/listener/certificate"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -46,7 +47,7 @@ func (o operator) nodeRoutes() []admin.Route {
 	return []admin.Route{
 		admin.Op("undrainNode", "DELETE /v1/nodes/{id}/drain", http.StatusNoContent,
 			"Undo a drain: the node accepts new matches again", o.undrain).
-			Fails(admin.ErrNoNode, admin.ErrDraining, admin.ErrUnreachable),
+			Fails(vocab.ErrNoNode, vocab.ErrDraining, vocab.ErrUnreachable),
 		admin.Op("listProblems", "GET /v1/problems", http.StatusOK,
 			"List what keeps players out, and the other problems of all nodes", o.listProblems),
 		o.regionRoute(),
@@ -60,7 +61,7 @@ func (o operator) undrain(c *admin.Call, in nodePath) (admin.Nothing, error) {
 // callNode calls a method without arguments of a node that an operator has named.
 func (o operator) callNode(ctx context.Context, node string, method peers.Method[peers.Nothing, peers.Nothing]) error {
 	if _, ok := o.peers.Node(node); !ok {
-		return admin.ErrNoNode
+		return vocab.ErrNoNode
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
@@ -130,7 +131,7 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 	for _, text := range n.progress.Problems() {
 		add("store", "%s", text)
 	}
-	k := admin.Counters{Unprotected: map[string]int{}}
+	k := vocab.Counters{Unprotected: map[string]int{}}
 	n.durable.Tally(&k)
 	for state, count := range k.Stored {
 		if count > 0 {
@@ -186,15 +187,15 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 }
 
 // certificates returns the state of the listeners' certificates, by listener.
-func (n *Node) certificates() map[string]admin.Certificate {
-	all := map[string]admin.Certificate{}
+func (n *Node) certificates() map[string]vocab.Certificate {
+	all := map[string]vocab.Certificate{}
 	for name, f := range map[string]*certificate.File{"players": n.cert, "admin": n.adminCert} {
 		if f != nil {
-			all[name] = admin.Certificate{Issued: f.Since(), Expires: f.Until(), Problem: f.Problem()}
+			all[name] = vocab.Certificate{Issued: f.Since(), Expires: f.Until(), Problem: f.Problem()}
 		}
 	}
 	if n.autoTLS != nil {
-		c := admin.Certificate{Problem: n.autoTLS.Problem()}
+		c := vocab.Certificate{Problem: n.autoTLS.Problem()}
 		if leaf := n.autoTLS.Leaf(); leaf != nil {
 			c.Issued, c.Expires = leaf.NotBefore, leaf.NotAfter
 		}

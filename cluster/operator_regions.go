@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
@@ -96,7 +97,7 @@ func (o operator) listRegions(c *admin.Call, _ struct{}) (regionList, error) {
 }
 
 func (n *Node) reportRegion(context.Context, string, peers.Nothing) (regionReport, error) {
-	var k admin.Counters
+	var k vocab.Counters
 	n.host.Tally(&k)
 	r := regionReport{Region: n.cfg.Region, Matches: n.host.Count(), Players: k.Players, Used: n.capacityUsed()}
 	for _, count := range k.Unprotected {

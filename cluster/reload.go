@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
+	"github.com/overtime-server/overtime/cluster/internal/players/queuefile"
 )
 
 // Reload reloads and logs the files with keys, certificates, the webhook secret, the operators, and the queue and
@@ -69,7 +70,7 @@ func sources(n *Node) []files.Source {
 			if n.cfg.Queues == "" {
 				return nil, nil
 			}
-			queues, err := files.ReadQueues(n.cfg.Queues, n.cfg.Games, n.cfg.Log)
+			queues, err := queuefile.ReadQueues(n.cfg.Queues, n.cfg.Games, n.cfg.Log)
 			return func() error {
 				n.useQueues(queues)
 				return nil

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 )
 
@@ -41,7 +41,7 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,
 		AddressMatches: n.cfg.AddressMatches, MaxMatches: n.cfg.MaxMatches,
 	}
-	c.Create = func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error {
+	c.Create = func(ctx context.Context, match string, spec vocab.MatchSpec, regions []string) error {
 		_, err := n.failover.Create(ctx, failover.Order{Match: match, Spec: spec, Regions: regions, Players: 1})
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // runtimesEvery is how often a node reads Config.Runtimes.
@@ -69,11 +69,11 @@ func (n *Node) runtimeProblems(add func(kind, format string, args ...any)) {
 	}
 }
 
-func (n *Node) runtimeCounters() map[string]admin.RuntimeCounters {
-	all := map[string]admin.RuntimeCounters{}
+func (n *Node) runtimeCounters() map[string]vocab.RuntimeCounters {
+	all := map[string]vocab.RuntimeCounters{}
 	for name, status := range n.cfg.Runtimes {
 		s := status()
-		all[name] = admin.RuntimeCounters{Events: s.Events, Now: s.Now}
+		all[name] = vocab.RuntimeCounters{Events: s.Events, Now: s.Now}
 	}
 	return all
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 

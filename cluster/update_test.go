@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -91,7 +91,7 @@ func (u *update) judge(version uint32) {
 		for _, p := range players {
 			nodetest.Eventually(u.t, "all commands are echoed, all samples answered", p.quiet)
 		}
-		var m admin.Match
+		var m vocab.Match
 		nodetest.Eventually(u.t, "all players are there", func() bool { m = show(u.t, u.now()[0], id); return m.Online == 2 })
 		undisturbed(u.t, u.now(), id, func(owner *cluster.Node) error {
 			if h := nodetest.Inside(owner).Host.Get(id).Header(); h.Version != version || m.Round != 1 {
@@ -134,7 +134,7 @@ func (u *update) judgePlayer(p *updatePlayer, owners map[uint32]string) {
 }
 
 // scored says whether a match has counted all of a player's commands. What the API shows of it is up to a second old.
-func scored(m admin.Match, p *updatePlayer) bool {
+func scored(m vocab.Match, p *updatePlayer) bool {
 	p.mu.Lock() // they may be welcomed once more meanwhile
 	defer p.mu.Unlock()
 	return slices.ContainsFunc(m.Scores, func(s loop.PlayerScore) bool { return s.Player == p.number && int(s.Points) == p.given })

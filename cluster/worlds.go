@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
@@ -51,28 +52,28 @@ func (n *Node) Lookup(ctx context.Context, game, name string) (match string, err
 }
 
 // findNamed returns only the id of a match that is no world.
-func (n *Node) findNamed(ctx context.Context, game, name string) (m admin.Match, err error) {
+func (n *Node) findNamed(ctx context.Context, game, name string) (m vocab.Match, err error) {
 	def, err := n.host.Games().Find(game)
 	if err != nil {
 		return m, err
 	}
 	if name, err = names.Normalize(name); err != nil {
-		return m, fmt.Errorf("%w: %w", admin.ErrNotFound, err)
+		return m, fmt.Errorf("%w: %w", vocab.ErrNotFound, err)
 	}
 	if def.Worlds {
 		return n.storedWorld(ctx, def.Name, names.Prefix(def, name))
 	}
 	rec, err := n.router.Named(ctx, names.Prefix(def, name), true)
-	return admin.Match{ID: rec.Match}, err
+	return vocab.Match{ID: rec.Match}, err
 }
 
 // storedWorld returns the world whose id has a prefix, and does not wake it.
-func (n *Node) storedWorld(ctx context.Context, game, prefix string) (admin.Match, error) {
+func (n *Node) storedWorld(ctx context.Context, game, prefix string) (vocab.Match, error) {
 	list, err := n.durable.Worlds(ctx, game, prefix, 1)
 	if len(list) == 1 && names.PrefixOf(list[0].ID) == prefix {
 		return list[0], nil
 	}
-	return admin.Match{}, cmp.Or(err, admin.ErrNotFound)
+	return vocab.Match{}, cmp.Or(err, vocab.ErrNotFound)
 }
 
 // worldName is progress.Config.WorldName.
@@ -88,10 +89,10 @@ func (n *Node) worldName(ctx context.Context, game, match string) string {
 // Config.OnDelete, it spares a world that is so new that the player may have made it after their return.
 func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
 	if def, err := n.host.Games().Find(game); err == nil && !def.Worlds {
-		return fmt.Errorf("%w: game %s has no worlds", admin.ErrInvalid, def.Name)
+		return fmt.Errorf("%w: game %s has no worlds", vocab.ErrInvalid, def.Name)
 	}
 	world, err := n.findNamed(ctx, game, name)
-	if errors.Is(err, admin.ErrNotFound) || progress.Spares(ctx, world.Started) {
+	if errors.Is(err, vocab.ErrNotFound) || progress.Spares(ctx, world.Started) {
 		return nil
 	}
 	if err != nil {
@@ -108,7 +109,7 @@ func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
 	switch now, err := n.Lookup(ctx, game, name); {
 	case now == id:
 		return peers.Unavailable("world %s has not been deleted yet", id)
-	case !errors.Is(err, admin.ErrNotFound):
+	case !errors.Is(err, vocab.ErrNotFound):
 		return err
 	}
 	return nil

@@ -1,5 +1,7 @@
 package admin
 
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
+
 var (
 	mAdminLimited = counter("admin_requests_limited_total", "Admin requests refused by the rate limit.")
 	mAdminRefused = counter("admin_requests_refused_total",
@@ -88,7 +90,7 @@ var (
 )
 
 // cluster sends off what there is beside this node's own players and matches.
-func (p putter) cluster(k *Counters) {
+func (p putter) cluster(k *vocab.Counters) {
 	ready := 1.0
 	if k.NotReady {
 		ready = 0
@@ -155,7 +157,7 @@ func (p putter) cluster(k *Counters) {
 	labelled(p, mWebhookFailures, k.WebhookFailures)
 }
 
-func (p putter) lobby(l *LobbyCounters) {
+func (p putter) lobby(l *vocab.LobbyCounters) {
 	if l == nil {
 		return
 	}
@@ -167,7 +169,7 @@ func (p putter) lobby(l *LobbyCounters) {
 	labelled(p, mLobbyVoters, map[string]int{"reachable": l.Reachable, "unreachable": max(0, l.Voters-l.Reachable)})
 }
 
-func (p putter) webhook(w *WebhookCounters) {
+func (p putter) webhook(w *vocab.WebhookCounters) {
 	if w == nil {
 		return
 	}

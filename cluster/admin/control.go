@@ -3,6 +3,8 @@ package admin
 import (
 	"encoding/json"
 	"net/http"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 type kickIn struct {
@@ -52,16 +54,16 @@ func (s *Server) operateRoutes() []Route {
 	n := s.cfg.Node
 	return []Route{
 		Op("kickPlayer", "POST /v1/matches/{id}/kick", http.StatusAccepted, "Kick a player at the next tick", s.kick).
-			Fails(ErrNotFound, ErrNoPlayer, ErrOver, ErrBusy, ErrUnreachable).At(n.Owner),
+			Fails(vocab.ErrNotFound, vocab.ErrNoPlayer, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable).At(n.Owner),
 		Op("pauseMatch", "POST /v1/matches/{id}/pause", http.StatusAccepted, "Pause or resume a match at the next tick",
 			s.pause).
-			Fails(ErrNotFound, ErrOver, ErrBusy, ErrUnreachable).At(n.Owner),
+			Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable).At(n.Owner),
 		Op("endMatch", "POST /v1/matches/{id}/end", http.StatusOK, "End a match with a result", s.end).
-			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge).At(n.Owner).Slow(),
+			Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy, vocab.ErrTooLarge).At(n.Owner).Slow(),
 		Op("sendEvent", "POST /v1/matches/{id}/admin", http.StatusAccepted, "Send a custom event to the game", s.event).
-			Fails(ErrNotFound, ErrOver, ErrBusy, ErrTooLarge, ErrUnreachable).At(n.Owner).asOpaque(),
+			Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy, vocab.ErrTooLarge, vocab.ErrUnreachable).At(n.Owner).asOpaque(),
 		Op("sendMessage", "POST /v1/messages", http.StatusOK, "Send a message to players", s.message).
-			Fails(ErrNotFound, ErrNoNode, ErrOver, ErrBusy, ErrUnreachable),
+			Fails(vocab.ErrNotFound, vocab.ErrNoNode, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable),
 	}
 }
 
@@ -73,7 +75,7 @@ func (s *Server) pause(c *Call, in pauseIn) (Nothing, error) {
 	return Nothing{}, s.cfg.Node.Pause(c, in.ID, in.Body.Paused)
 }
 
-func (s *Server) end(c *Call, in endIn) (Match, error) {
+func (s *Server) end(c *Call, in endIn) (vocab.Match, error) {
 	return s.cfg.Node.End(c, in.ID, in.Body.Result)
 }
 
@@ -81,9 +83,9 @@ func (s *Server) event(c *Call, in eventIn) (Nothing, error) {
 	return Nothing{}, s.cfg.Node.Event(c, in.ID, in.Body)
 }
 
-func (s *Server) message(c *Call, in messageIn) (Told, error) {
+func (s *Server) message(c *Call, in messageIn) (vocab.Told, error) {
 	if in.Body.Match != "" && in.Body.Node != "" {
-		return Told{}, invalid("set either match or node, not both")
+		return vocab.Told{}, vocab.Invalid("set either match or node, not both")
 	}
-	return s.cfg.Node.Announce(c, Audience{Match: in.Body.Match, Node: in.Body.Node}, in.Body.Text)
+	return s.cfg.Node.Announce(c, vocab.Audience{Match: in.Body.Match, Node: in.Body.Node}, in.Body.Text)
 }

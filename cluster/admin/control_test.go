@@ -7,11 +7,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 func TestControl(t *testing.T) {
 	s, n := newTest(t, nil)
-	n.matches = []Match{{ID: "m1", State: "running"}, {ID: "m2", State: "ended"}}
+	n.matches = []vocab.Match{{ID: "m1", State: "running"}, {ID: "m2", State: "ended"}}
 	for _, c := range []struct {
 		path, body string
 		status     int
@@ -56,14 +58,14 @@ func TestControl(t *testing.T) {
 	if m["outcome"] != "finished" || m["result"].(map[string]any)["winner"] != 1.0 {
 		t.Errorf("ended as %v", m)
 	}
-	n.err = fmt.Errorf("%w: 70000", ErrTooLarge)
+	n.err = fmt.Errorf("%w: 70000", vocab.ErrTooLarge)
 	wantProblem(t, call(s, "POST", "/v1/matches/m1/admin", "1"), 413)
 }
 
 func TestFilters(t *testing.T) {
 	s, n := newTest(t, nil)
 	for i, game := range []string{"tag", "arena", "tag", "tag"} {
-		n.matches = append(n.matches, Match{ID: fmt.Sprint("m", i), Game: game, State: "running", Labels: map[string]string{"n": fmt.Sprint(i % 2), "x": "a=b"}})
+		n.matches = append(n.matches, vocab.Match{ID: fmt.Sprint("m", i), Game: game, State: "running", Labels: map[string]string{"n": fmt.Sprint(i % 2), "x": "a=b"}})
 	}
 	for query, want := range map[string]string{
 		"": "m0 m1 m2 m3", "game=tag": "m0 m2 m3", "game=tag&label=n=0": "m0 m2", "label=x=a=b&label=n=1": "m1 m3", "label=x=a": "", "label=none=": "",
@@ -84,7 +86,7 @@ func TestPages(t *testing.T) {
 	s, n := newTest(t, nil)
 	at := time.UnixMilli(1_700_000_000_000)
 	for i := range 7 {
-		n.results = append(n.results, Match{ID: fmt.Sprint("m", i), Ended: at.Add(time.Duration(i/3) * time.Millisecond)})
+		n.results = append(n.results, vocab.Match{ID: fmt.Sprint("m", i), Ended: at.Add(time.Duration(i/3) * time.Millisecond)})
 	}
 	for name, path := range map[string]string{"results": "/v1/results", "nodes": "/v1/nodes"} {
 		var got []string

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -20,27 +21,27 @@ import (
 // fakeNode has matches m000, m001, ... and does what it is told.
 type fakeNode struct {
 	mu        sync.Mutex
-	matches   []Match
-	specs     []MatchSpec
+	matches   []vocab.Match
+	specs     []vocab.MatchSpec
 	keys      []string // of the specs
 	err       error    // what the next calls return
 	forwarded []Request
-	results   []Match
+	results   []vocab.Match
 	did       []string // what it was asked to do
 	stats     map[string]*loop.Stats
 }
 
-func (f *fakeNode) CreateMatch(_ context.Context, spec MatchSpec, key string) (Created, error) {
+func (f *fakeNode) CreateMatch(_ context.Context, spec vocab.MatchSpec, key string) (vocab.Created, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.err != nil {
-		return Created{}, f.err
+		return vocab.Created{}, f.err
 	}
 	f.keys = append(f.keys, key)
 	id := fmt.Sprintf("m%03d", len(f.specs))
 	f.specs = append(f.specs, spec)
-	f.matches = append(f.matches, Match{ID: id, Game: spec.Game, State: "waiting", Scores: []loop.PlayerScore{}})
-	return Created{ID: id}, nil
+	f.matches = append(f.matches, vocab.Match{ID: id, Game: spec.Game, State: "waiting", Scores: []loop.PlayerScore{}})
+	return vocab.Created{ID: id}, nil
 }
 
 // Owner: matches whose id begins with "far" are on another node.
@@ -59,28 +60,28 @@ func (f *fakeNode) Forward(_ context.Context, node string, r Request) (Response,
 	return Response{Status: 202, Header: http.Header{"Content-Type": {"text/x"}}, Body: []byte(node)}, f.err
 }
 
-func (f *fakeNode) Nodes() []NodeInfo {
-	return []NodeInfo{{ID: "n1", State: "ready"}, {ID: "n2", State: "draining"}, {ID: "n3", State: "dead"}}
+func (f *fakeNode) Nodes() []vocab.NodeInfo {
+	return []vocab.NodeInfo{{ID: "n1", State: "ready"}, {ID: "n2", State: "draining"}, {ID: "n3", State: "dead"}}
 }
 
 func (f *fakeNode) find(id string) int {
-	return slices.IndexFunc(f.matches, func(m Match) bool { return m.ID == id })
+	return slices.IndexFunc(f.matches, func(m vocab.Match) bool { return m.ID == id })
 }
 
-func (f *fakeNode) Match(id string) (Match, error) {
+func (f *fakeNode) Match(id string) (vocab.Match, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	i := f.find(id)
 	if i < 0 {
-		return Match{}, ErrNotFound
+		return vocab.Match{}, vocab.ErrNotFound
 	}
 	return f.matches[i], nil
 }
 
-func (f *fakeNode) Matches(_ context.Context, q MatchQuery) ([]Match, bool, []string) {
+func (f *fakeNode) Matches(_ context.Context, q vocab.MatchQuery) ([]vocab.Match, bool, []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	var list []Match
+	var list []vocab.Match
 	for _, m := range f.matches {
 		if m.ID > q.After && q.Takes(&m) {
 			list = append(list, m)
@@ -89,10 +90,10 @@ func (f *fakeNode) Matches(_ context.Context, q MatchQuery) ([]Match, bool, []st
 	return list[:min(q.Limit, len(list))], len(list) > q.Limit, nil
 }
 
-func (f *fakeNode) Results(_ context.Context, q ResultQuery) ([]Match, bool, []string) {
+func (f *fakeNode) Results(_ context.Context, q vocab.ResultQuery) ([]vocab.Match, bool, []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	var list []Match
+	var list []vocab.Match
 	for _, m := range f.results {
 		if at := m.Ended.UnixMilli(); at > q.After || at == q.After && m.ID > q.AfterID {
 			list = append(list, m)
@@ -106,9 +107,9 @@ func (f *fakeNode) here(id string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if i := f.find(id); i < 0 {
-		return ErrNotFound
+		return vocab.ErrNotFound
 	} else if f.matches[i].State == "ended" {
-		return ErrOver
+		return vocab.ErrOver
 	}
 	return f.err
 }
@@ -122,7 +123,7 @@ func (f *fakeNode) note(what string) {
 func (f *fakeNode) Kick(_ context.Context, match, player, reason string) error {
 	f.note("kick " + player + ": " + reason)
 	if player == "nobody" {
-		return ErrNoPlayer
+		return vocab.ErrNoPlayer
 	}
 	return f.here(match)
 }
@@ -132,9 +133,9 @@ func (f *fakeNode) Pause(_ context.Context, match string, on bool) error {
 	return f.here(match)
 }
 
-func (f *fakeNode) End(_ context.Context, match string, result []byte) (Match, error) {
+func (f *fakeNode) End(_ context.Context, match string, result []byte) (vocab.Match, error) {
 	f.note("end " + string(result))
-	return Match{ID: match, State: "ended", Result: result, Scores: []loop.PlayerScore{}, Outcome: "finished"}, f.here(match)
+	return vocab.Match{ID: match, State: "ended", Result: result, Scores: []loop.PlayerScore{}, Outcome: "finished"}, f.here(match)
 }
 
 func (f *fakeNode) Event(_ context.Context, match string, data []byte) error {
@@ -142,21 +143,21 @@ func (f *fakeNode) Event(_ context.Context, match string, data []byte) error {
 	return f.here(match)
 }
 
-func (f *fakeNode) Announce(_ context.Context, to Audience, text string) (Told, error) {
+func (f *fakeNode) Announce(_ context.Context, to vocab.Audience, text string) (vocab.Told, error) {
 	f.note(fmt.Sprintf("say %+v %s", to, text))
 	switch {
 	case to.Match != "":
-		return Told{Matches: 1}, f.here(to.Match)
+		return vocab.Told{Matches: 1}, f.here(to.Match)
 	case to.Node != "" && to.Node != "n1":
-		return Told{}, ErrNoNode
+		return vocab.Told{}, vocab.ErrNoNode
 	}
-	return Told{Matches: 2, Players: 3}, f.err
+	return vocab.Told{Matches: 2, Players: 3}, f.err
 }
 
 func (f *fakeNode) Drain(_ context.Context, node string) error {
 	f.note("drain " + node)
 	if node != "n1" {
-		return ErrNoNode
+		return vocab.ErrNoNode
 	}
 	return f.err
 }
@@ -166,7 +167,7 @@ func (f *fakeNode) DeleteMatch(id string) error {
 	defer f.mu.Unlock()
 	i := f.find(id)
 	if i < 0 {
-		return ErrNotFound
+		return vocab.ErrNotFound
 	}
 	f.matches = slices.Delete(f.matches, i, i+1)
 	return nil
@@ -176,7 +177,7 @@ func (f *fakeNode) Tokens(match string, players []Player) (map[string]string, er
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.find(match) < 0 {
-		return nil, ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	t := map[string]string{}
 	for _, p := range players {
@@ -187,15 +188,15 @@ func (f *fakeNode) Tokens(match string, players []Player) (map[string]string, er
 
 func (f *fakeNode) PlayerURL(host string) string { return "ws://" + host + ":8080/v1/play" }
 
-func (f *fakeNode) Counters() Counters {
-	return Counters{
+func (f *fakeNode) Counters() vocab.Counters {
+	return vocab.Counters{
 		Net: new(netcode.Stats), Games: f.stats, Matches: map[string]int{"tag": 3}, Players: 7, Limited: 2, BytesIn: 100, BytesOut: 200,
 		Unprotected: map[string]int{"no standby": 4},
-		Cluster: &ClusterCounters{
+		Cluster: &vocab.ClusterCounters{
 			Members: map[string]int{"alive": 3, "dead": 1}, Parts: map[string]int{"owner": 2, "other": 5}, Gauges: map[string]int{"links": 2},
 			Totals: map[string]uint64{"link_dials": 6}, Errors: map[string]uint64{"link_dial": 7},
 		},
-		Webhook: &WebhookCounters{Pending: 8, Open: true, Delivered: 9, Attempts: 10, Dropped: 11},
+		Webhook: &vocab.WebhookCounters{Pending: 8, Open: true, Delivered: 9, Attempts: 10, Dropped: 11},
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -37,7 +38,7 @@ func markedID(ctx context.Context, p Player) (string, error) {
 	}
 	suffix := issuedBy + Issuer(ctx)
 	if limit := token.MaxID - len(suffix); len(p.ID) > limit {
-		return "", invalid(fmt.Sprintf("the id of a named operator's spectator has at most %d characters", limit))
+		return "", vocab.Invalid(fmt.Sprintf("the id of a named operator's spectator has at most %d characters", limit))
 	}
 	return p.ID + suffix, nil
 }

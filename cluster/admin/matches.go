@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // matchPath is the parameter that most operations have.
@@ -12,8 +14,8 @@ type matchPath struct {
 }
 
 type createMatchIn struct {
-	Key  string    `header:"Idempotency-Key" max:"255" doc:"a retry with the same key returns the same match"`
-	Body MatchSpec `body:"optional"`
+	Key  string          `header:"Idempotency-Key" max:"255" doc:"a retry with the same key returns the same match"`
+	Body vocab.MatchSpec `body:"optional"`
 }
 
 type createdMatch struct {
@@ -31,9 +33,9 @@ type listMatchesIn struct {
 }
 
 type matchList struct {
-	Matches []Match  `json:"matches"`
-	Next    string   `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
-	Missing []string `json:"missing,omitempty" doc:"nodes that did not respond; their matches are omitted"`
+	Matches []vocab.Match `json:"matches"`
+	Next    string        `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Missing []string      `json:"missing,omitempty" doc:"nodes that did not respond; their matches are omitted"`
 }
 
 type signTokensIn struct {
@@ -54,18 +56,18 @@ func (s *Server) matchRoutes() []Route {
 	n := s.cfg.Node
 	return []Route{
 		Op("createMatch", "POST /v1/matches", http.StatusCreated, "Create a match", s.createMatch).
-			Fails(ErrGame, ErrRegion, ErrKeyReused, ErrLost, ErrFull, ErrDraining, ErrUnreachable),
+			Fails(vocab.ErrGame, vocab.ErrRegion, vocab.ErrKeyReused, vocab.ErrLost, vocab.ErrFull, vocab.ErrDraining, vocab.ErrUnreachable),
 		Op("listMatches", "GET /v1/matches", http.StatusOK, "List the running matches of all nodes, sorted by id",
 			s.listMatches).asList(),
 		Op("getMatch", "GET /v1/matches/{id}", http.StatusOK, "Get a running or recently ended match", s.getMatch).
-			Fails(ErrNotFound, ErrBusy).At(n.Owner),
+			Fails(vocab.ErrNotFound, vocab.ErrBusy).At(n.Owner),
 		Op("deleteMatch", "DELETE /v1/matches/{id}", http.StatusNoContent, "End a match without a result", s.deleteMatch).
-			Fails(ErrNotFound, ErrBusy).At(n.Owner).Slow(),
+			Fails(vocab.ErrNotFound, vocab.ErrBusy).At(n.Owner).Slow(),
 		Op("signTokens", "POST /v1/matches/{id}/tokens", http.StatusOK, "Create player tokens for a match",
 			s.signTokens).
-			Fails(ErrNotFound, ErrBusy).At(n.Owner),
+			Fails(vocab.ErrNotFound, vocab.ErrBusy).At(n.Owner),
 		Op("watchMatch", "POST /v1/matches/{id}/watch", http.StatusOK, "Create a token for watching a match", s.watch).
-			Fails(ErrNotFound, ErrBusy, ErrUnreachable),
+			Fails(vocab.ErrNotFound, vocab.ErrBusy, vocab.ErrUnreachable),
 	}
 }
 
@@ -96,24 +98,24 @@ func pageSize(limit int) int {
 }
 
 func (s *Server) listMatches(c *Call, in listMatchesIn) (matchList, error) {
-	q := MatchQuery{After: in.After, Limit: pageSize(in.Limit), Game: in.Game, State: in.State, Brief: in.Brief}
+	q := vocab.MatchQuery{After: in.After, Limit: pageSize(in.Limit), Game: in.Game, State: in.State, Brief: in.Brief}
 	for _, l := range in.Label {
 		name, v, ok := strings.Cut(l, "=")
 		if !ok || name == "" {
-			return matchList{}, invalid("a label filter must have the form name=value")
+			return matchList{}, vocab.Invalid("a label filter must have the form name=value")
 		}
 		if q.Labels == nil {
 			q.Labels = map[string]string{}
 		}
 		if was, twice := q.Labels[name]; twice && was != v {
-			return matchList{Matches: []Match{}}, nil // a label has one value
+			return matchList{Matches: []vocab.Match{}}, nil // a label has one value
 		}
 		q.Labels[name] = v
 	}
 	list, more, silent := s.cfg.Node.Matches(c, q)
 	answer := matchList{Matches: list, Missing: silent}
 	if list == nil {
-		answer.Matches = []Match{}
+		answer.Matches = []vocab.Match{}
 	}
 	if more && len(list) > 0 {
 		answer.Next = list[len(list)-1].ID
@@ -121,7 +123,7 @@ func (s *Server) listMatches(c *Call, in listMatchesIn) (matchList, error) {
 	return answer, nil
 }
 
-func (s *Server) getMatch(_ *Call, in matchPath) (Match, error) { return s.cfg.Node.Match(in.ID) }
+func (s *Server) getMatch(_ *Call, in matchPath) (vocab.Match, error) { return s.cfg.Node.Match(in.ID) }
 
 func (s *Server) deleteMatch(_ *Call, in matchPath) (Nothing, error) {
 	return Nothing{}, s.cfg.Node.DeleteMatch(in.ID)
@@ -136,7 +138,7 @@ func (s *Server) signTokens(c *Call, in signTokensIn) (signedTokens, error) {
 			return signedTokens{}, err
 		}
 		if seen[p.ID] {
-			return signedTokens{}, invalid(fmt.Sprintf("players[%d].id %.64q is a duplicate", i, p.ID))
+			return signedTokens{}, vocab.Invalid(fmt.Sprintf("players[%d].id %.64q is a duplicate", i, p.ID))
 		}
 		seen[p.ID], asked[id] = true, p.ID
 		in.Body.Players[i].ID = id

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 func TestCreateMatch(t *testing.T) {
@@ -75,7 +77,7 @@ func TestCreateMatchRefuses(t *testing.T) {
 		t.Errorf("%d matches were made", len(n.specs))
 	}
 	for err, status := range map[error]int{
-		fmt.Errorf("%w: no such game", ErrInvalid): 400, ErrFull: 503, ErrDraining: 503, errors.New("disk on fire"): 500,
+		fmt.Errorf("%w: no such game", vocab.ErrInvalid): 400, vocab.ErrFull: 503, vocab.ErrDraining: 503, errors.New("disk on fire"): 500,
 	} {
 		n.err = err
 		says := wantProblem(t, call(s, "POST", "/v1/matches", "{}"), status)
@@ -95,7 +97,7 @@ func TestCreateMatchPassesTheKeyOn(t *testing.T) {
 	if !slices.Equal(n.keys, []string{"", "a", ""}) {
 		t.Errorf("keys %q", n.keys)
 	}
-	n.err = fmt.Errorf("%w", ErrKeyReused)
+	n.err = fmt.Errorf("%w", vocab.ErrKeyReused)
 	wantProblem(t, call(s, "POST", "/v1/matches", `{"game":"tag"}`, "Idempotency-Key", "a"), 422)
 }
 
@@ -111,7 +113,7 @@ func TestForward(t *testing.T) {
 		t.Errorf("passed on %+v", n.forwarded)
 	}
 	wantProblem(t, call(s, "POST", "/v1/matches/far1/tokens", strings.Repeat(" ", maxBody+1)), 413)
-	n.err = ErrUnreachable
+	n.err = vocab.ErrUnreachable
 	wantProblem(t, call(s, "DELETE", "/v1/matches/far1", ""), 503)
 
 	if a := s.Answer(t.Context(), want); a.Status != 400 || !strings.Contains(string(a.Body), "players") {
@@ -226,7 +228,7 @@ func FuzzCreateMatch(f *testing.F) {
 func TestAMigrationIsBusyForARouteOfThisNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newTest(t, func(c *Config) {
-			moved := func(*Call, struct{}) (Nothing, error) { return Nothing{}, ErrMoved }
+			moved := func(*Call, struct{}) (Nothing, error) { return Nothing{}, vocab.ErrMoved }
 			c.Routes = []Route{Op("look", "GET /look", 204, "Look", moved)}
 		})
 		if w := call(s, "GET", "/look", ""); w.Code != 503 {

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -147,7 +148,7 @@ func (p putter) count(m metric, v *atomic.Uint64, labels ...string) {
 	p.value(m, float64(v.Load()), labels...)
 }
 
-func (p putter) net(k *Counters) {
+func (p putter) net(k *vocab.Counters) {
 	s := k.Net
 	p.value(mConnections, float64(s.Connections.Load()))
 	p.value(mPlayers, float64(k.Players))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -123,7 +124,7 @@ func TestCompressionRatio(t *testing.T) {
 	stats.RawBytes.Store(200)
 	stats.DeflatedBytes.Store(50)
 	ch := make(chan prometheus.Metric, 1000)
-	putter(ch).net(&Counters{Net: stats})
+	putter(ch).net(&vocab.Counters{Net: stats})
 	close(ch)
 	for m := range ch {
 		if strings.Contains(m.Desc().String(), "compression_ratio") {

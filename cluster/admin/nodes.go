@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 type nodePath struct {
@@ -18,8 +20,8 @@ type listNodesIn struct {
 }
 
 type nodeList struct {
-	Nodes []NodeInfo `json:"nodes"`
-	Next  string     `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Nodes []vocab.NodeInfo `json:"nodes"`
+	Next  string           `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
 }
 
 type listResultsIn struct {
@@ -29,26 +31,26 @@ type listResultsIn struct {
 }
 
 type resultList struct {
-	Results []Match  `json:"results"`
-	Next    string   `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
-	Last    string   `json:"last" doc:"cursor to poll for later results; clock skew between nodes can put a later result before it"`
-	Missing []string `json:"missing,omitempty" doc:"nodes that did not respond; their results are omitted"`
+	Results []vocab.Match `json:"results"`
+	Next    string        `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
+	Last    string        `json:"last" doc:"cursor to poll for later results; clock skew between nodes can put a later result before it"`
+	Missing []string      `json:"missing,omitempty" doc:"nodes that did not respond; their results are omitted"`
 }
 
 func (s *Server) nodeRoutes() []Route {
 	return []Route{
 		Op("listNodes", "GET /v1/nodes", http.StatusOK, "List nodes, sorted by id", s.listNodes),
-		Op("getNode", "GET /v1/nodes/{id}", http.StatusOK, "Get a node", s.getNode).Fails(ErrNoNode),
+		Op("getNode", "GET /v1/nodes/{id}", http.StatusOK, "Get a node", s.getNode).Fails(vocab.ErrNoNode),
 		Op("drainNode", "POST /v1/nodes/{id}/drain", http.StatusAccepted,
 			"Drain a node: migrate its matches and accept no new ones", s.drain).
-			Fails(ErrNoNode, ErrUnreachable),
+			Fails(vocab.ErrNoNode, vocab.ErrUnreachable),
 		Op("listResults", "GET /v1/results", http.StatusOK,
 			"List recently ended matches, sorted by end time and id, up to 1,000 per node", s.listResults).asList(),
 	}
 }
 
 func (s *Server) listNodes(_ *Call, in listNodesIn) (nodeList, error) {
-	answer := nodeList{Nodes: []NodeInfo{}}
+	answer := nodeList{Nodes: []vocab.NodeInfo{}}
 	limit := pageSize(in.Limit)
 	for _, n := range s.cfg.Node.Nodes() {
 		if n.ID <= in.After {
@@ -63,13 +65,13 @@ func (s *Server) listNodes(_ *Call, in listNodesIn) (nodeList, error) {
 	return answer, nil
 }
 
-func (s *Server) getNode(_ *Call, in nodePath) (NodeInfo, error) {
+func (s *Server) getNode(_ *Call, in nodePath) (vocab.NodeInfo, error) {
 	for _, n := range s.cfg.Node.Nodes() {
 		if n.ID == in.ID {
 			return n, nil
 		}
 	}
-	return NodeInfo{}, ErrNoNode
+	return vocab.NodeInfo{}, vocab.ErrNoNode
 }
 
 func (s *Server) drain(c *Call, in nodePath) (Nothing, error) {
@@ -77,7 +79,7 @@ func (s *Server) drain(c *Call, in nodePath) (Nothing, error) {
 }
 
 func (s *Server) listResults(c *Call, in listResultsIn) (resultList, error) {
-	q := ResultQuery{Limit: pageSize(in.Limit), Game: in.Game}
+	q := vocab.ResultQuery{Limit: pageSize(in.Limit), Game: in.Game}
 	if at, id, ok := strings.Cut(in.After, "."); ok {
 		q.After, _ = strconv.ParseInt(at, 10, 64) // its pattern was checked
 		q.AfterID = id
@@ -85,7 +87,7 @@ func (s *Server) listResults(c *Call, in listResultsIn) (resultList, error) {
 	list, more, silent := s.cfg.Node.Results(c, q)
 	answer := resultList{Results: list, Missing: silent, Last: cmp.Or(in.After, "0.")}
 	if list == nil {
-		answer.Results = []Match{}
+		answer.Results = []vocab.Match{}
 	}
 	if last := len(list) - 1; last >= 0 {
 		answer.Last = fmt.Sprintf("%d.%s", list[last].Ended.UnixMilli(), list[last].ID)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // newAPI returns the admin API without operations.
@@ -59,10 +60,10 @@ func (r *Route) failures() []error {
 		errs = append(errs, errRole)
 	}
 	if r.in != nil {
-		errs = append(errs, ErrInvalid)
+		errs = append(errs, vocab.ErrInvalid)
 	}
 	if r.op.HasBody() {
-		errs = append(errs, httpapi.ErrMediaType, ErrTooLarge, ErrBusy)
+		errs = append(errs, httpapi.ErrMediaType, vocab.ErrTooLarge, vocab.ErrBusy)
 	}
 	return errs
 }

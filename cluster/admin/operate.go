@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // pathParts splits a path at its slashes, and decodes the parts.
@@ -60,7 +61,7 @@ func (s *Server) operate(w http.ResponseWriter, r *http.Request, route *Route, v
 			}
 		}
 		err := s.answer(w, r, route, bind, who)
-		if !errors.Is(err, ErrMoved) || hops >= maxHops || time.Now().After(end) {
+		if !errors.Is(err, vocab.ErrMoved) || hops >= maxHops || time.Now().After(end) {
 			return err
 		}
 		select { // the node to which it goes may not have begun
@@ -81,7 +82,7 @@ const (
 func (s *Server) answer(w http.ResponseWriter, r *http.Request, route *Route, bind func(in any) error,
 	who *caller) error {
 	if route.list && s.answersOf(who.role).used.Load() > maxAnswers-longAnswer {
-		return ErrBusy
+		return vocab.ErrBusy
 	}
 	call := &Call{Context: r.Context(), Host: hostname(r.Host), Header: w.Header(), who: who}
 	b, err := s.run(call, route, bind)
@@ -108,7 +109,7 @@ func (s *Server) answersOf(role Role) *room {
 func (s *Server) hold(role Role, b []byte, send func()) error {
 	if size := int64(len(b)); size > freeAnswer {
 		if !s.answersOf(role).take(size, maxAnswers) {
-			return ErrBusy
+			return vocab.ErrBusy
 		}
 		defer s.answersOf(role).give(size)
 	}
@@ -143,13 +144,13 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, route *Route) (bod
 		bodies, one, all, patience = &s.large, maxLarge, maxLarge, readLarge
 	}
 	if size > one {
-		return nil, nil, ErrTooLarge
+		return nil, nil, vocab.ErrTooLarge
 	}
 	if size < 0 {
 		size = one
 	}
 	if !bodies.take(size, all) {
-		return nil, nil, ErrBusy
+		return nil, nil, vocab.ErrBusy
 	}
 	bodyTime(w, patience)
 	if body, err = httpapi.ReadBody(w, r, one); err == nil {

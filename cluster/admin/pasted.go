@@ -7,9 +7,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
-var errPastedKey = invalid("the request has an admin key or an operator's key in a text that players could get")
+var errPastedKey = vocab.Invalid("the request has an admin key or an operator's key in a text that players could get")
 
 var (
 	// personalKey matches what looks like the key of a named operator.

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 func TestNoKeyReachesPlayers(t *testing.T) {
@@ -18,7 +20,7 @@ func TestNoKeyReachesPlayers(t *testing.T) {
 		c.Key, c.ReadKey = "shared/key", "reader"
 		c.Identify = identify
 	})
-	n.matches = []Match{{ID: "m1", State: "running"}}
+	n.matches = []vocab.Match{{ID: "m1", State: "running"}}
 	for _, c := range []struct {
 		path, body string
 		isProse    bool

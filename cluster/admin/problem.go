@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // problem is a sort of problem document that callers can tell by its type.
@@ -20,26 +21,26 @@ type problem struct {
 
 // problems are the errors of a Node and of requests. Their types are part of the API: clients compare them.
 var problems = []problem{
-	{ErrNotFound, http.StatusNotFound, "not-found", false},
-	{ErrNoNode, http.StatusNotFound, "no-such-node", false},
-	{ErrNoPlayer, http.StatusNotFound, "no-such-player", false},
-	{ErrOver, http.StatusConflict, "match-over", false},
-	{ErrClosed, http.StatusForbidden, "match-closed", false},
-	{ErrLocked, http.StatusConflict, "match-locked", false},
-	{ErrRemoved, http.StatusForbidden, "player-removed", false},
-	{ErrMatchFull, http.StatusConflict, "match-full", true},
-	{ErrTicket, http.StatusNotFound, "no-such-ticket", false},
-	{ErrPlayerBusy, http.StatusConflict, "player-busy", false},
-	{ErrAssigned, http.StatusConflict, "ticket-assigned", false},
-	{ErrGame, http.StatusBadRequest, "unknown-game", false},
-	{ErrRegion, http.StatusUnprocessableEntity, "no-such-region", false},
-	{ErrKeyReused, http.StatusUnprocessableEntity, "key-reused", false},
-	{ErrLost, http.StatusGone, "lost", false},
-	{ErrFull, http.StatusServiceUnavailable, "full", true},
-	{ErrDraining, http.StatusServiceUnavailable, "draining", true},
-	{ErrUnreachable, http.StatusServiceUnavailable, "unreachable", true},
-	{ErrBusy, http.StatusServiceUnavailable, "busy", true},
-	{ErrTooLarge, http.StatusRequestEntityTooLarge, "too-large", false},
+	{vocab.ErrNotFound, http.StatusNotFound, "not-found", false},
+	{vocab.ErrNoNode, http.StatusNotFound, "no-such-node", false},
+	{vocab.ErrNoPlayer, http.StatusNotFound, "no-such-player", false},
+	{vocab.ErrOver, http.StatusConflict, "match-over", false},
+	{vocab.ErrClosed, http.StatusForbidden, "match-closed", false},
+	{vocab.ErrLocked, http.StatusConflict, "match-locked", false},
+	{vocab.ErrRemoved, http.StatusForbidden, "player-removed", false},
+	{vocab.ErrMatchFull, http.StatusConflict, "match-full", true},
+	{vocab.ErrTicket, http.StatusNotFound, "no-such-ticket", false},
+	{vocab.ErrPlayerBusy, http.StatusConflict, "player-busy", false},
+	{vocab.ErrAssigned, http.StatusConflict, "ticket-assigned", false},
+	{vocab.ErrGame, http.StatusBadRequest, "unknown-game", false},
+	{vocab.ErrRegion, http.StatusUnprocessableEntity, "no-such-region", false},
+	{vocab.ErrKeyReused, http.StatusUnprocessableEntity, "key-reused", false},
+	{vocab.ErrLost, http.StatusGone, "lost", false},
+	{vocab.ErrFull, http.StatusServiceUnavailable, "full", true},
+	{vocab.ErrDraining, http.StatusServiceUnavailable, "draining", true},
+	{vocab.ErrUnreachable, http.StatusServiceUnavailable, "unreachable", true},
+	{vocab.ErrBusy, http.StatusServiceUnavailable, "busy", true},
+	{vocab.ErrTooLarge, http.StatusRequestEntityTooLarge, "too-large", false},
 	{errRate, http.StatusTooManyRequests, "rate-limited", true},
 	{errKeyMissing, http.StatusUnauthorized, "unauthorized", false},
 	{errRevoked, http.StatusUnauthorized, "unauthorized", false},
@@ -48,7 +49,7 @@ var problems = []problem{
 	{errHost, http.StatusMisdirectedRequest, "misdirected", false},
 	{errNoPath, http.StatusNotFound, "no-such-path", false},
 	{errMethod, http.StatusMethodNotAllowed, "method-not-allowed", false},
-	{ErrInvalid, http.StatusBadRequest, "invalid", false}, // last: others may wrap it too
+	{vocab.ErrInvalid, http.StatusBadRequest, "invalid", false}, // last: others may wrap it too
 	{errInternal, http.StatusInternalServerError, "internal", false},
 }
 
@@ -65,14 +66,8 @@ var (
 	errInternal   = errors.New("internal error: see the server's log")
 )
 
-// invalid is what is wrong with a request; it is an ErrInvalid.
-type invalid string
-
-func (e invalid) Error() string { return string(e) }
-func (e invalid) Unwrap() error { return ErrInvalid }
-
-// Fail answers a request with the problem document of an error that wraps one of this package. It reports false, and answers
-// nothing, for other errors.
+// Fail answers a request with the problem document of an error that wraps one of package vocab. It reports false,
+// and answers nothing, for other errors.
 func Fail(w http.ResponseWriter, err error) bool {
 	p := problemOf(err)
 	if p != nil {
@@ -103,7 +98,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	switch {
 	case Fail(w, err):
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		Fail(w, ErrUnreachable) // the caller left, or a node took too long
+		Fail(w, vocab.ErrUnreachable) // the caller left, or a node took too long
 	default:
 		path := s.censor(bearer(r), r.URL.Path)
 		s.cfg.Log.Error("admin request failed", "method", r.Method, "path", path, "err", err)

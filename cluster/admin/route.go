@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Route is one operation of the API: what the router, the check of roles, the reading of requests, the 405s and the
@@ -55,7 +56,7 @@ type Nothing struct{}
 // may come again) or header:"Name", and at most one of them body:"required" or body:"optional". Out is what is answered as JSON, or
 // [Nothing]. The tags doc, min, max, enum, pattern, need, names and values, here and on the fields of the body's type,
 // are shown in the OpenAPI document and hold before f is called; a list in Out must not be nil. f may be called by many
-// goroutines at once; an error that wraps one of this package gets that one's problem document, every other is logged
+// goroutines at once; an error that wraps one of package vocab gets that one's problem document, every other is logged
 // and answered with 500.
 func Op[In, Out any](id, pattern string, status int, summary string, f func(c *Call, in In) (Out, error)) Route {
 	r := route(id, pattern, status, summary)
@@ -89,7 +90,7 @@ func route(id, pattern string, status int, summary string) Route {
 	return r
 }
 
-// Fails returns the route with the errors of this package that it may answer with, besides [ErrInvalid] where it takes anything.
+// Fails returns the route with the errors of package vocab that it may answer with, besides [ErrInvalid] where it takes anything.
 func (r Route) Fails(errs ...error) Route {
 	r.fails = append(slices.Clone(r.fails), errs...)
 	return r
@@ -99,7 +100,7 @@ func (r Route) Fails(errs ...error) Route {
 // passed on is answered by the node that it came to.
 func (r Route) At(owner func(ctx context.Context, id string) (node string, err error)) Route {
 	r.at = owner
-	return r.Fails(ErrUnreachable)
+	return r.Fails(vocab.ErrUnreachable)
 }
 
 // Slow returns the route as one that waits for the end of a match. A node that passes it on waits as long.

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Two keys: one may read, the other may do everything; each operation says which it needs.
 func TestRoles(t *testing.T) {
 	s, n := newTest(t, func(c *Config) { c.Addr, c.Key, c.ReadKey = "0.0.0.0:8081", "operate-key", "read-key" })
-	n.matches = []Match{{ID: "m1", State: "running"}}
+	n.matches = []vocab.Match{{ID: "m1", State: "running"}}
 	for _, c := range []struct {
 		method, path, body    string
 		read, operate, nobody int
@@ -39,7 +41,7 @@ func TestRoles(t *testing.T) {
 				wantProblem(t, w, want)
 			}
 			if c.method == "DELETE" && want == 204 {
-				n.matches = []Match{{ID: "m1", State: "running"}}
+				n.matches = []vocab.Match{{ID: "m1", State: "running"}}
 			}
 		}
 	}
@@ -114,7 +116,7 @@ func TestBodiesAreBounded(t *testing.T) {
 
 func TestPaths(t *testing.T) {
 	s, n := newTest(t, nil)
-	n.matches = []Match{{ID: "a/b?c", State: "running"}}
+	n.matches = []vocab.Match{{ID: "a/b?c", State: "running"}}
 	if w := call(s, "GET", "/v1/matches/a%2Fb%3Fc", ""); w.Code != 200 {
 		t.Errorf("an id with a slash: %d", w.Code)
 	}
@@ -147,10 +149,10 @@ func TestAddedRoute(t *testing.T) {
 	s, _ := newTest(t, func(c *Config) {
 		c.Routes = []Route{Op("makeWish", "POST /v1/wishes/{id}", 201, "Make a wish", func(c *Call, in wishIn) (grant, error) {
 			if in.Body.Mode == "b" {
-				return grant{}, ErrFull
+				return grant{}, vocab.ErrFull
 			}
 			return grant{strings.Repeat(in.ID, in.Body.Size) + itoa(in.Wait)}, nil
-		}).Fails(ErrFull)}
+		}).Fails(vocab.ErrFull)}
 	})
 	for body, status := range map[string]int{
 		`{"size":3}`: 201, `{"size":3,"mode":"b"}`: 503, `{"size":1}`: 400, `{"size":5}`: 400, `{}`: 400,

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/listener"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 )
 
@@ -33,7 +34,7 @@ func listen(t *testing.T, s *Server, ln net.Listener) {
 // longResults gives a node two megabytes of results.
 func longResults(n *fakeNode) {
 	for i := range 1000 {
-		n.results = append(n.results, Match{ID: fmt.Sprintf("m%03d", i), Ended: time.UnixMilli(1), Result: []byte(`"` + strings.Repeat("x", 2000) + `"`)})
+		n.results = append(n.results, vocab.Match{ID: fmt.Sprintf("m%03d", i), Ended: time.UnixMilli(1), Result: []byte(`"` + strings.Repeat("x", 2000) + `"`)})
 	}
 }
 

@@ -1,36 +1,6 @@
 package admin
 
-import "time"
-
-// StoreCounters are about the store, and the spool of writes that wait for it.
-type StoreCounters struct {
-	Available           bool // the store answers and takes writes
-	Spooled, SpoolLimit int
-	Oldest              time.Duration // that a write has been in the spool
-	Written             uint64        // results and saves
-	Failed              uint64        // queries
-	RefusedSaves        uint64
-	RefusedEntries      uint64 // after which the player tries again
-	Lost                uint64 // matches that ended with writes that the spool did not take
-	Retaken             uint64 // leases of saves that the database had lost
-
-	// Results and saves that have changed nothing, by cause. RefusedSaves is the sum of the last three.
-	Repeated, Deferred, Taken, Deleted uint64
-
-	Grants         GrantCounters
-	OnDeleteFailed uint64 // runs of Config.OnDelete
-
-	GuestsExpired uint64 // that this node has deleted because they were unused
-	FailedBatches uint64 // of queries, which may have succeeded alone afterwards
-	Schema        int    // version of the tables; 0 until the store has answered
-}
-
-// GrantCounters are the grants that a node has sent to the store, and its offers of grants to matches.
-type GrantCounters struct {
-	Sent, Refused      uint64
-	Accepted, Declined uint64
-	Overflowed         uint64 // those of Refused whose players had a full backlog
-}
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
 
 var (
 	mStoreAvailable = gauge("store_available", "1 while the store answers and takes writes.")
@@ -54,7 +24,7 @@ var (
 	mOnDeleteFailed = counter("on_delete_failures_total", "Runs of Config.OnDelete that failed, and will be repeated.")
 )
 
-func (p putter) store(s *StoreCounters) {
+func (p putter) store(s *vocab.StoreCounters) {
 	if s == nil {
 		return
 	}

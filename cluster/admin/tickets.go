@@ -1,29 +1,6 @@
 package admin
 
-import "time"
-
-// TicketCounters are about matchmaking: those of now are 0 but on the lobby's leader, the others count what happened
-// while it was on this node.
-type TicketCounters struct {
-	Queues    int
-	Waiting   int // tickets
-	Proposed  int // tickets whose match is being created
-	Backfills int // running matches that look for players
-
-	Added, Removed, Assigned, Expired uint64 // tickets
-	Matches                           uint64 // created
-	Fills                             uint64 // proposals that filled running matches
-	Failed                            uint64 // matches that could not be created
-	Strays                            uint64 // always 0
-	Lost                              uint64 // always 0
-	KeysDropped                       uint64 // idempotency keys that were forgotten before their time, since there were too many
-	Cycles                            uint64
-	CycleTime, LongestCycle           time.Duration // of all cycles together, and of the longest
-
-	Accepting                  int    // tickets in a ready check
-	Accepted, Declined, Lapsed uint64 // ready checks
-	Offences, KeptPlaces       uint64 // of players
-}
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
 
 var (
 	mTickets   = gauge("tickets", "Tickets, reported by the lobby's leader.", "state")
@@ -43,7 +20,7 @@ var (
 )
 
 // tickets sends off what there is about matchmaking.
-func (p putter) tickets(c *TicketCounters) {
+func (p putter) tickets(c *vocab.TicketCounters) {
 	if c == nil {
 		return
 	}

@@ -15,10 +15,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/textfile"
 )
 
@@ -141,7 +141,7 @@ func (w *worldsCall) request(path string, in, out any) error {
 }
 
 type worldPage struct {
-	Worlds []admin.Match
+	Worlds []vocab.Match
 	Next   string
 }
 

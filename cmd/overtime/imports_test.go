@@ -34,6 +34,7 @@ var (
 )
 
 const prefetch = "game/prefetch"
+const vocab = "cluster/internal/base/vocab"
 const script = "game/script/internal"
 const translate = "cmd/overtime/internal/translate"
 
@@ -109,7 +110,7 @@ var rules = map[string]rule{
 	"game/script": {own: []string{"game", script + "/js", script + "/backend", script + "/copying", "game/structs",
 		script + "/bundle", script + "/declaration", script + "/engine",
 		"game/gametest", script + "/checking", script + "/driving",
-		script + "/logic", script + "/child"}},
+		script + "/logic", script + "/child", "game/script/hosted"}},
 	script + "/backend": {own: []string{script + "/child"}, not: []string{"net"}},
 	script + "/child":   {modules: []string{syscalls}, not: []string{"net"}},
 	script + "/bundle":  {own: []string{"game/private", script + "/js", script + "/child"}, not: []string{"net"}},
@@ -190,9 +191,10 @@ var rules = map[string]rule{
 
 	"bots/internal/capacity": {own: []string{"game/textfile"}, not: remote},
 
-	"netcode/local": {own: []string{"bots", "bots/seatbots", "game", "game/journal", "game/loop", "netcode",
+	"cluster/local": {own: []string{"bots", "bots/seatbots", "game", "game/journal", "game/loop", "netcode",
 		"netcode/token", "schema"}, modules: []string{gws}},
-	script + "/localhost": {own: []string{"netcode/local", script + "/declaration", script + "/logic"}},
+	"game/script/hosted":              {own: []string{"game", script + "/declaration", script + "/logic"}, not: remote},
+	"cmd/overtime/internal/localhost": {own: []string{"cluster/local", "game/script/hosted"}},
 	"cmd/overtime/internal/localgame": {own: []string{"cmd/overtime/internal/modules", "cmd/overtime/internal/project",
 		"cmd/overtime/internal/scripted", "game", "game/script"}},
 
@@ -213,37 +215,43 @@ var rules = map[string]rule{
 		not: []string{"net", "os", "log"}},
 	"cluster/internal/matches/replica": {own: []string{"cluster/internal/base/binread", "cluster/internal/matches/statediff", "game",
 		"game/journal", "game/loop"}, not: []string{"net", "os", "math/rand", "crypto/rand"}},
-	"cluster/internal/base/matchmaker": {modules: []string{"golang.org/x/text"}, not: remote},
+	"cluster/internal/players/matchmaker": {modules: []string{"golang.org/x/text"}, not: remote},
 
 	"cluster/internal/nodes/consensus": {modules: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"}, not: []string{"net", "os"}},
 
-	"cluster/internal/players/lobby": {own: []string{"cluster/internal/base/matchmaker"}, not: remote},
+	"cluster/internal/players/queuefile": {own: []string{vocab, "cluster/internal/base/text",
+		"cluster/internal/players/matchmaker", "game"}, not: []string{"net"}},
+	"cluster/internal/players/lobby": {own: []string{"cluster/internal/players/matchmaker"}, not: remote},
 
 	"cluster/internal/base/httpapi": {own: []string{"game/textfile"}, not: []string{"os", "log"}},
 
-	"cluster/admin": {own: []string{"cluster/internal/base/address", "cluster/internal/base/httpapi", "cluster/internal/base/text",
+	vocab: {own: []string{"cluster/internal/base/httpapi", "game/loop", "netcode"}, not: remote},
+
+	"cluster/admin": {own: []string{vocab, "cluster/internal/base/address", "cluster/internal/base/httpapi", "cluster/internal/base/text",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token"}, modules: []string{prometheus}},
 
 	// The work of a node. The lowest is first: each may import those before it.
 	"cluster/internal/base/disk": {modules: []string{syscalls}, not: []string{"net", "log"}},
-	"cluster/internal/nodes/peers": {own: []string{"cluster/admin", "cluster/internal/nodes/link", "cluster/internal/nodes/member",
+	"cluster/internal/nodes/peers": {own: []string{vocab, "cluster/internal/nodes/link", "cluster/internal/nodes/member",
 		"cluster/internal/base/memory", "game/loop"}},
-	"cluster/internal/nodes/locator":             {own: []string{"cluster/admin", "cluster/internal/nodes/peers"}},
-	"cluster/internal/base/pages":                {own: []string{"cluster/admin"}, not: []string{"os", "log"}},
-	"cluster/internal/base/text":                 {own: []string{"game/textfile"}, modules: []string{hujson}, not: []string{"net", "log"}},
-	"cluster/internal/base/listener/proxies":     {},
-	"cluster/internal/nodes/files":               {own: []string{"cluster/admin", "cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/base/text", "cluster/internal/base/matchmaker", "game", "netcode/token"}},
+	"cluster/internal/nodes/locator":         {own: []string{vocab, "cluster/internal/nodes/peers"}},
+	"cluster/internal/base/pages":            {own: []string{vocab}, not: []string{"os", "log"}},
+	"cluster/internal/base/text":             {own: []string{"game/textfile"}, modules: []string{hujson}, not: []string{"net", "log"}},
+	"cluster/internal/base/listener/proxies": {},
+	"cluster/internal/nodes/files": {own: []string{vocab,
+		"cluster/admin", "cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/base/text", "netcode/token"}},
 	"cluster/internal/base/listener/certificate": {own: []string{"cluster/internal/base/text"}},
 	"cluster/internal/base/listener/autotls":     {own: []string{"cluster/internal/base/disk"}, modules: []string{"golang.org/x/crypto/acme"}},
 	"cluster/internal/tools/modules": {own: []string{"game", "game/structs", "netcode/web"},
 		not: []string{"os"}},
 	"cluster/internal/matches/recordings": {own: []string{"cluster/internal/base/disk", "game/journal"}, not: []string{"net"}},
-	"cluster/internal/nodes/results": {own: []string{"cluster/admin", "cluster/internal/base/address",
+	"cluster/internal/nodes/results": {own: []string{vocab, "cluster/admin", "cluster/internal/base/address",
 		"cluster/internal/nodes/locator",
 		"cluster/internal/base/disk", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "cluster/internal/base/text", "cluster/internal/nodes/place", "game/loop", "netcode", "netcode/token",
 		"game/textfile"}},
 
-	"cluster/internal/matches/host": {own: []string{"cluster/internal/base/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
+	"cluster/internal/matches/host": {own: []string{vocab,
+		"cluster/internal/base/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/locator", "cluster/internal/matches/replica",
 		"cluster/internal/base/backoff", "cluster/internal/base/names", "cluster/internal/base/rooms",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing",
@@ -254,7 +262,7 @@ var rules = map[string]rule{
 	"cluster/internal/base/epoch":      {not: impure},
 	"cluster/internal/base/blockfile":  {not: impure},
 	"cluster/internal/matches/matchfile": {own: []string{
-		"cluster/admin", "cluster/internal/base/blockfile", "cluster/internal/nodes/results", "cluster/internal/base/sandbox",
+		vocab, "cluster/internal/base/blockfile", "cluster/internal/nodes/results", "cluster/internal/base/sandbox",
 		"cluster/internal/matches/statediff", "game", "game/journal", "game/loop",
 	}, not: []string{"net", "os"}},
 	"cluster/internal/players/lobby/lobbylog": {own: []string{"cluster/internal/base/blockfile", "cluster/internal/base/disk"}},
@@ -263,19 +271,19 @@ var rules = map[string]rule{
 	}, not: remote},
 	"cluster/internal/storage/durable/storage": {own: []string{
 		"cluster/internal/storage/durable/history", "cluster/internal/base/names",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/matches/failover", "cluster/internal/matches/host",
+		vocab, "cluster/internal/base/directory", "cluster/internal/matches/failover", "cluster/internal/matches/host",
 		"cluster/internal/matches/matchfile", "cluster/internal/nodes/peers", "cluster/internal/nodes/results", "cluster/internal/nodes/routing",
 		"cluster/internal/matches/scheduler", "game/journal", "game/loop",
 	}, modules: []string{xxhash}, not: []string{"net", "os"}},
 	"cluster/internal/storage/durable/inquiry": {own: []string{
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/storage",
+		vocab, "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/storage",
 		"cluster/internal/matches/matchfile", "cluster/internal/nodes/peers", "cluster/internal/nodes/results", "cluster/internal/nodes/routing",
 		"cluster/internal/nodes/member",
 	}, not: []string{"net"}},
 	"cluster/internal/storage/durable/folder": {own: []string{
 		"cluster/internal/storage/durable/history", "cluster/internal/base/backoff", "cluster/internal/matches/replica", "game",
 		"cluster/internal/matches/replaycost",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/inquiry",
+		vocab, "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/inquiry",
 		"cluster/internal/storage/durable/storage", "cluster/internal/base/epoch", "cluster/internal/matches/failover",
 		"cluster/internal/matches/host", "cluster/internal/matches/matchfile", "cluster/internal/base/names", "cluster/internal/nodes/peers",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler", "game/journal", "game/loop",
@@ -283,14 +291,14 @@ var rules = map[string]rule{
 	"cluster/internal/storage/durable/rows": {own: []string{
 		"cluster/internal/base/memory",
 		"cluster/internal/storage/durable/history", "cluster/internal/nodes/member",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/storage/durable/folder", "cluster/internal/storage/durable/inquiry",
+		vocab, "cluster/internal/base/directory", "cluster/internal/storage/durable/folder", "cluster/internal/storage/durable/inquiry",
 		"cluster/internal/storage/durable/storage", "cluster/internal/base/epoch", "cluster/internal/matches/host",
 		"cluster/internal/matches/matchfile", "cluster/internal/base/names", "cluster/internal/nodes/peers", "cluster/internal/base/rooms",
 		"cluster/internal/nodes/routing", "cluster/internal/base/sandbox", "cluster/internal/matches/scheduler", "cluster/internal/storage/store",
 		"cluster/internal/base/backoff", "game", "game/journal", "game/loop", "netcode",
 	}, modules: []string{"golang.org/x/sync"}, not: []string{"net", "os"}},
 	"cluster/internal/storage/durable": {own: []string{
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/folder",
+		vocab, "cluster/internal/base/directory", "cluster/internal/base/disk", "cluster/internal/storage/durable/folder",
 		"cluster/internal/storage/durable/inquiry", "cluster/internal/storage/durable/rows", "cluster/internal/storage/durable/storage",
 		"cluster/internal/matches/failover", "cluster/internal/matches/host", "cluster/internal/matches/matchfile", "cluster/internal/base/names",
 		"cluster/internal/nodes/peers", "cluster/internal/nodes/results", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler",
@@ -301,14 +309,14 @@ var rules = map[string]rule{
 		"cluster/internal/matches/balance", "cluster/internal/base/memory", "cluster/internal/matches/replaycost",
 		"cluster/internal/base/backoff", "cluster/internal/base/epoch",
 		"cluster/internal/matches/host", "cluster/internal/nodes/peers", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/matches/guard", "cluster/internal/nodes/link", "cluster/internal/nodes/member", "cluster/internal/matches/replica",
+		vocab, "cluster/internal/base/directory", "cluster/internal/matches/guard", "cluster/internal/nodes/link", "cluster/internal/nodes/member", "cluster/internal/matches/replica",
 		"game", "game/journal", "game/loop", "netcode",
 	}},
 	"cluster/internal/matches/admission": {not: []string{"net", "os", "log", "sync"}},
 	"cluster/internal/matches/scheduler": {own: []string{
 		"cluster/internal/matches/admission", "cluster/internal/base/names", "cluster/internal/base/rooms", "cluster/internal/base/sandbox",
 		"cluster/internal/matches/balance", "cluster/internal/base/memory",
-		"cluster/internal/matches/host", "cluster/internal/nodes/peers", "cluster/admin", "cluster/internal/nodes/member", "cluster/internal/nodes/place", "game/journal", "game/loop",
+		"cluster/internal/matches/host", "cluster/internal/nodes/peers", vocab, "cluster/internal/nodes/member", "cluster/internal/nodes/place", "game/journal", "game/loop",
 		"game",
 	}},
 	"cluster/internal/base/address":              {not: []string{"log"}},
@@ -326,9 +334,9 @@ var rules = map[string]rule{
 	"cluster/internal/storage/backup":          {own: []string{"cluster/internal/base/disk", "cluster/internal/storage/store"}},
 	"cluster/internal/nodes/identity":          {own: []string{"cluster/internal/base/disk", "cluster/internal/nodes/peers"}},
 	"cluster/internal/nodes/lockout": {own: []string{
-		"cluster/internal/base/memory", "cluster/admin", "cluster/internal/base/httpapi", "cluster/internal/nodes/peers",
+		"cluster/internal/base/memory", vocab, "cluster/internal/base/httpapi", "cluster/internal/nodes/peers",
 		"game/loop", "netcode"}},
-	"cluster/internal/storage/progress": {own: []string{
+	"cluster/internal/storage/progress": {own: []string{vocab,
 		"cluster/admin", "cluster/internal/base/backoff", "cluster/internal/base/disk", "cluster/internal/matches/host",
 		"cluster/internal/base/httpapi", "cluster/internal/nodes/identity", "cluster/internal/nodes/lockout", "cluster/internal/base/names",
 		"cluster/internal/nodes/peers", "cluster/internal/storage/progress/database", "cluster/internal/storage/progress/grants",
@@ -336,21 +344,21 @@ var rules = map[string]rule{
 		"cluster/internal/storage/store", "game", "game/loop", "netcode", "netcode/token", "game/journal",
 	}},
 	"cluster/internal/storage/progress/database": {own: []string{
-		"cluster/admin", "cluster/internal/nodes/peers", "cluster/internal/storage/store", "game/journal",
+		vocab, "cluster/internal/nodes/peers", "cluster/internal/storage/store", "game/journal",
 	}},
 	"cluster/internal/storage/progress/grants": {own: []string{
-		"cluster/admin", "cluster/internal/matches/host", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
+		vocab, "cluster/internal/matches/host", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/locator", "cluster/internal/nodes/peers", "cluster/internal/storage/progress/database",
 		"cluster/internal/storage/progress/saves", "cluster/internal/storage/store", "game", "game/journal", "game/loop",
 		"netcode/token",
 	}},
 	"cluster/internal/storage/progress/saves": {own: []string{
-		"cluster/admin", "cluster/internal/base/backoff", "cluster/internal/base/disk", "cluster/internal/matches/host",
+		vocab, "cluster/internal/base/backoff", "cluster/internal/base/disk", "cluster/internal/matches/host",
 		"cluster/internal/nodes/identity", "cluster/internal/nodes/locator", "cluster/internal/nodes/lockout", "cluster/internal/base/names",
 		"cluster/internal/nodes/peers", "cluster/internal/storage/progress/database", "cluster/internal/nodes/routing",
 		"cluster/internal/storage/store", "game", "game/journal", "game/loop", "netcode",
 	}},
-	"cluster/internal/players/diagnose": {own: []string{
+	"cluster/internal/players/diagnose": {own: []string{vocab,
 		"cluster/admin", "cluster/internal/matches/host", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/peers", "cluster/internal/storage/progress/database", "cluster/internal/nodes/results",
 		"cluster/internal/nodes/routing", "game/loop",
@@ -368,7 +376,7 @@ var rules = map[string]rule{
 	"cluster/internal/matches/replays/archive": {own: []string{
 		"cluster/internal/base/blockfile", "cluster/internal/base/disk", "cluster/internal/matches/replays/segment",
 	}},
-	"cluster/internal/matches/replays": {own: []string{
+	"cluster/internal/matches/replays": {own: []string{vocab,
 		"cluster/internal/matches/replays/rename", "cluster/internal/matches/replays/screen", "cluster/internal/base/sandbox",
 		"cluster/admin", "cluster/internal/base/address", "cluster/internal/base/disk", "cluster/internal/matches/host",
 		"cluster/internal/base/httpapi", "cluster/internal/nodes/identity", "cluster/internal/nodes/locator", "cluster/internal/nodes/peers",
@@ -379,44 +387,44 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/internal/base/disk", "cluster/internal/base/httpapi", "cluster/internal/base/text",
 		"cluster/internal/nodes/files", "cluster/internal/players/signin",
 	}},
-	"cluster/internal/operators/trail": {own: []string{
+	"cluster/internal/operators/trail": {own: []string{vocab,
 		"cluster/admin", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
 		"cluster/internal/storage/progress/database",
 		"cluster/internal/storage/store",
 	}},
-	"cluster/internal/players/reports": {own: []string{
+	"cluster/internal/players/reports": {own: []string{vocab,
 		"cluster/internal/matches/replays",
 		"cluster/admin", "cluster/internal/players/diagnose", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/peers", "cluster/internal/storage/progress/database", "cluster/internal/storage/store", "game/loop",
 		"netcode/token",
 	}},
 	"cluster/internal/matches/outbox": {own: []string{
-		"cluster/admin", "cluster/internal/matches/host", "cluster/internal/nodes/peers", "cluster/internal/nodes/results", "game",
+		vocab, "cluster/internal/matches/host", "cluster/internal/nodes/peers", "cluster/internal/nodes/results", "game",
 		"game/loop",
 	}},
-	"cluster/internal/players/playerapi": {own: []string{
+	"cluster/internal/players/playerapi": {own: []string{vocab,
 		"cluster/internal/nodes/locator", "cluster/internal/base/names",
 		"cluster/internal/nodes/lockout", "cluster/internal/matches/replays", "cluster/internal/players/reports", "cluster/internal/players/worlds",
 		"schema",
 		"cluster/internal/storage/progress", "cluster/internal/nodes/results", "cluster/internal/base/rooms", "cluster/internal/players/signin", "cluster/internal/storage/store",
-		"cluster/internal/base/httpapi", "cluster/internal/nodes/identity", "cluster/internal/players/lobby", "cluster/internal/base/text", "cluster/internal/base/matchmaker",
+		"cluster/internal/base/httpapi", "cluster/internal/nodes/identity", "cluster/internal/players/lobby", "cluster/internal/base/text", "cluster/internal/players/matchmaker",
 		"cluster/internal/base/address", "cluster/internal/matches/host", "cluster/internal/players/lobby/controller", "cluster/internal/nodes/peers", "cluster/internal/nodes/routing",
 		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/nodes/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 	"cluster/internal/nodes/routing": {own: []string{"cluster/internal/nodes/results",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/nodes/peers", "cluster/internal/nodes/place", "netcode/token"}},
+		vocab, "cluster/internal/base/directory", "cluster/internal/nodes/peers", "cluster/internal/nodes/place", "netcode/token"}},
 
-	"cluster/internal/players/lobby/controller": {own: []string{
+	"cluster/internal/players/lobby/controller": {own: []string{vocab,
 		"cluster/internal/nodes/locator",
 		"cluster/internal/base/names",
 		"game", "game/journal",
 		"cluster/internal/nodes/consensus", "cluster/internal/matches/failover", "cluster/internal/matches/host", "cluster/internal/players/lobby", "cluster/internal/nodes/peers",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler",
-		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/nodes/link", "cluster/internal/base/matchmaker", "cluster/internal/nodes/member", "game/loop",
+		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/nodes/link", "cluster/internal/players/matchmaker", "cluster/internal/nodes/member", "game/loop",
 	}},
 
 	"cluster/internal/base/names": {own: []string{"cluster/internal/base/directory", "game"}, modules: []string{"golang.org/x/text"}},
-	"cluster/internal/players/worlds": {own: []string{
+	"cluster/internal/players/worlds": {own: []string{vocab,
 		"cluster/internal/nodes/member",
 		"cluster/internal/base/backoff", "cluster/internal/storage/durable/history", "cluster/internal/matches/matchfile",
 		"cluster/internal/nodes/lockout",
@@ -447,13 +455,14 @@ var rules = map[string]rule{
 	"cluster/internal/nodes/upgrade": {own: []string{
 		"cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "game/journal",
 	}},
-	"cluster": {own: []string{
+	"cluster": {own: []string{vocab, "cluster/internal/players/queuefile",
+
 		"cluster/internal/operators/roster", "cluster/internal/operators/trail",
 		"cluster/internal/nodes/upgrade", "cluster/internal/players/diagnose", "cluster/internal/players/reports", "cluster/internal/storage/rehearsal",
 		"cluster/internal/base/memory", "cluster/internal/matches/replays",
 		"cluster/internal/tools/inside", "cluster/internal/base/httpapi",
 		"cluster/internal/nodes/lockout", "cluster/internal/matches/matchfile", "cluster/internal/base/names", "cluster/internal/players/worlds",
-		"cluster/internal/tools/devtools/develop", "game/page", "netcode/local", // in programs that overtime dev builds
+		"cluster/internal/tools/devtools/develop", "game/page", "cluster/local", // in programs that overtime dev builds
 		"cluster/internal/base/backoff",
 		"cluster/internal/tools/devtools/playback",
 		"cluster/internal/nodes/files",
@@ -479,7 +488,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/text",
 		"cluster/internal/matches/scheduler",
 		"bots/seatbots",
-		"bots", "cluster/admin", "cluster/internal/base/directory", "cluster/internal/matches/guard", "cluster/internal/nodes/link", "cluster/internal/base/matchmaker", "cluster/internal/nodes/member", "cluster/internal/nodes/place", "cluster/internal/matches/replica",
+		"bots", "cluster/admin", "cluster/internal/base/directory", "cluster/internal/matches/guard", "cluster/internal/nodes/link", "cluster/internal/players/matchmaker", "cluster/internal/nodes/member", "cluster/internal/nodes/place", "cluster/internal/matches/replica",
 		"game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
 
@@ -492,7 +501,7 @@ var rules = map[string]rule{
 	"cluster/internal/tools/contract": {own: []string{"game", "game/textfile"}, not: remote},
 	"cluster/internal/tools/rowtypes": {own: []string{"game", "game/loop", "game/structs"}, not: remote},
 
-	"cluster/server": {own: []string{
+	"cluster/server": {own: []string{vocab,
 		"cluster/internal/operators/roster",
 		"bots", "cluster", "cluster/internal/base/address", "cluster/internal/tools/devtools/develop", "cluster/internal/nodes/files",
 		"cluster/internal/tools/contract", "cluster/internal/storage/durable", "cluster/internal/storage/rehearsal",
@@ -542,7 +551,8 @@ var rules = map[string]rule{
 	"cmd/overtime/internal/project": {not: []string{"net", "log"}},
 	"cmd/overtime/internal/modules": {own: []string{"cmd/overtime/internal/project", "game", "game/private"},
 		modules: []string{brotli}, not: []string{"net", "log"}},
-	"cluster/internal/tools/devtools/develop": {own: []string{"cluster/internal/base/sandbox", "game", "game/gametest", "game/loop",
+	"cluster/internal/tools/devtools/develop": {own: []string{vocab,
+		"cluster/internal/base/sandbox", "game", "game/gametest", "game/loop",
 		"cluster/internal/base/address", "cluster/internal/nodes/files", "cluster/internal/storage/store",
 		"cluster/internal/tools/inside", "cluster/internal/tools/modules", "cluster/internal/players/playerapi",
 		"cluster/admin", "cluster/internal/tools/contract", "cluster/internal/base/text", "game/journal", "game/structs"}},
@@ -747,7 +757,7 @@ func TestReleasesHaveNothingOfDevelopment(t *testing.T) {
 				}
 			}
 		}
-		for _, pkg := range []string{"cluster/internal/tools/devtools/develop", "game/gametest", "netcode/local"} {
+		for _, pkg := range []string{"cluster/internal/tools/devtools/develop", "game/gametest", "cluster/local"} {
 			if all[pkg] != want || !all["cluster"] {
 				t.Errorf("with the tag %v: %s is in it: %v", tagged, pkg, all[pkg])
 			}

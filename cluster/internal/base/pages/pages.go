@@ -8,7 +8,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // MaxBytes is how many bytes a page has at most, unless its first match is larger: two of them fit into an answer from node to node.
@@ -16,12 +16,12 @@ const MaxBytes = 2 << 20
 
 // Page is what one node has of a list, in its order.
 type Page struct {
-	Matches []admin.Match
+	Matches []vocab.Match
 	More    bool // others follow, for which there was no room
 }
 
 // Size is how many bytes a match has as JSON, at most.
-func Size(m *admin.Match) int {
+func Size(m *vocab.Match) int {
 	short, size := *m, encoded(m.Result)
 	short.Result, short.Rounds = nil, nil
 	for i := range m.Rounds {
@@ -38,7 +38,7 @@ func encoded(b []byte) int {
 }
 
 // Cut returns the first matches of a list, at most so many.
-func Cut(list []admin.Match, most int) Page {
+func Cut(list []vocab.Match, most int) Page {
 	n, bytes := 0, 0
 	for ; n < min(most, len(list)); n++ {
 		if bytes += Size(&list[n]); n > 0 && bytes > MaxBytes {
@@ -50,14 +50,14 @@ func Cut(list []admin.Match, most int) Page {
 
 // Merge returns the first matches of all pages, at most limit, each once, and whether there are more. A node that has more than limit may leave that
 // unsaid if its page has one match above it.
-func Merge(all []Page, limit int, order func(a, b admin.Match) int) (list []admin.Match, more bool) {
-	return MergeBest(all, limit, order, func(_, _ admin.Match) bool { return false })
+func Merge(all []Page, limit int, order func(a, b vocab.Match) int) (list []vocab.Match, more bool) {
+	return MergeBest(all, limit, order, func(_, _ vocab.Match) bool { return false })
 }
 
 // MergeBest is Merge, but of two entries for one match it keeps the later one if that beats the first.
-func MergeBest(all []Page, limit int, order func(a, b admin.Match) int,
-	beats func(a, b admin.Match) bool) (list []admin.Match, more bool) {
-	var end *admin.Match // where the first page ends whose node has more
+func MergeBest(all []Page, limit int, order func(a, b vocab.Match) int,
+	beats func(a, b vocab.Match) bool) (list []vocab.Match, more bool) {
+	var end *vocab.Match // where the first page ends whose node has more
 	for _, p := range all {
 		list = append(list, p.Matches...)
 		if last := len(p.Matches) - 1; p.More && last >= 0 {
@@ -69,7 +69,7 @@ func MergeBest(all []Page, limit int, order func(a, b admin.Match) int,
 	}
 	slices.SortStableFunc(list, order)
 	if end != nil {
-		list = slices.DeleteFunc(list, func(m admin.Match) bool { return order(m, *end) > 0 })
+		list = slices.DeleteFunc(list, func(m vocab.Match) bool { return order(m, *end) > 0 })
 	}
 	best := map[string]int{} // two nodes may have one match: on its way, or after its end
 	for i, m := range list {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
-func byID(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) }
+func byID(a, b vocab.Match) int { return strings.Compare(a.ID, b.ID) }
 
 // Ten times as much as fits into an answer from node to node, all in labels: page by page every match is there once, and no page is too large.
 func TestNothingIsLost(t *testing.T) {
@@ -19,9 +19,9 @@ func TestNothingIsLost(t *testing.T) {
 		labels[strings.Repeat("<", 255)+string(rune('a'+i))] = strings.Repeat("\x01", 256)
 	}
 	const want = 420
-	nodes := make([][]admin.Match, 3)
+	nodes := make([][]vocab.Match, 3)
 	for i := range want {
-		m := admin.Match{ID: fmt.Sprintf("m%04d", i), Labels: labels}
+		m := vocab.Match{ID: fmt.Sprintf("m%04d", i), Labels: labels}
 		for _, at := range [][]int{{0}, {1, 2}, {0, 1, 2}, {0}}[i%4] { // a match that moves is on two nodes
 			nodes[at] = append(nodes[at], m)
 		}
@@ -31,12 +31,12 @@ func TestNothingIsLost(t *testing.T) {
 		for more := true; more; {
 			parts := make([]Page, len(nodes))
 			for i, all := range nodes {
-				from := slices.IndexFunc(all, func(m admin.Match) bool { return m.ID > after })
+				from := slices.IndexFunc(all, func(m vocab.Match) bool { return m.ID > after })
 				if from >= 0 {
 					parts[i] = Cut(all[from:], limit+1)
 				}
 			}
-			var list []admin.Match
+			var list []vocab.Match
 			if list, more = Merge(parts, limit, byID); more && len(list) == 0 || len(list) > limit {
 				t.Fatalf("a page of %d, more: %v", len(list), more)
 			}

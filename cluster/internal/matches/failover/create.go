@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
@@ -26,7 +26,7 @@ import (
 // Order says which match a node is to host. It may be given again: a match is made once for each id.
 type Order struct {
 	Match string          `json:"match"`
-	Spec  admin.MatchSpec `json:"spec"`
+	Spec  vocab.MatchSpec `json:"spec"`
 	Key   []byte          `json:"key,omitempty"` // hash of the idempotency key that makes it
 
 	// Regions replace that of Spec. Create uses the first one with room, and notes it in the spec.
@@ -52,15 +52,15 @@ type createResponse struct {
 }
 
 // Create has a match hosted by the node that suits it best, and waits for its standby. Errors are those of package
-// admin; after admin.ErrUnreachable the match may have been made.
-func (f *Failover) Create(ctx context.Context, o Order) (_ admin.Created, err error) {
+// admin; after vocab.ErrUnreachable the match may have been made.
+func (f *Failover) Create(ctx context.Context, o Order) (_ vocab.Created, err error) {
 	for try := 1; ; try++ {
 		node := o.Node
 		if node == "" || try > 1 {
 			node, err = f.scheduler.Reserve(ctx, o.claim())
 		}
 		if err != nil {
-			return admin.Created{ID: o.Match}, err
+			return vocab.Created{ID: o.Match}, err
 		}
 		if len(o.Regions) > 0 {
 			o.Spec = inRegion(o.Spec, f.peers.RegionOf(node))
@@ -73,7 +73,7 @@ func (f *Failover) Create(ctx context.Context, o Order) (_ admin.Created, err er
 }
 
 // inRegion returns the spec of a match that has been placed in a region.
-func inRegion(spec admin.MatchSpec, region string) admin.MatchSpec {
+func inRegion(spec vocab.MatchSpec, region string) vocab.MatchSpec {
 	if spec.Region = region; region != "" && spec.Labels[host.RegionLabel] != "" {
 		spec.Labels = maps.Clone(spec.Labels)
 		spec.Labels[host.RegionLabel] = region
@@ -82,12 +82,12 @@ func inRegion(spec admin.MatchSpec, region string) admin.MatchSpec {
 }
 
 // CreateOn has a match hosted by a node. Where it is there already, the node compares what it was made from.
-func (f *Failover) CreateOn(ctx context.Context, node string, o Order) (admin.Created, error) {
+func (f *Failover) CreateOn(ctx context.Context, node string, o Order) (vocab.Created, error) {
 	got, err := peers.CallWithin(ctx, createTime, f.peers, node, createMethod, o)
 	if len(got.Record) > 0 && node != f.self {
 		f.router.Receive(node, got.Record)
 	}
-	return admin.Created{ID: o.Match, URL: got.URL}, err
+	return vocab.Created{ID: o.Match, URL: got.URL}, err
 }
 
 func (f *Failover) handleCreate(ctx context.Context, _ string, o Order) (got createResponse, err error) {
@@ -130,7 +130,7 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 	return f.scheduler.Use(o.Match, func() error {
 		if made, ok := f.host.Made(o.Match); ok {
 			if made != host.Sum(o.Spec) && made != [sha256.Size]byte{} {
-				return admin.ErrKeyReused
+				return vocab.ErrKeyReused
 			}
 			return nil
 		}
@@ -148,7 +148,7 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 		case r.Live():
 			return peers.Unavailable("the match is migrating to another node")
 		case r.State == directory.Lost:
-			return admin.ErrLost
+			return vocab.ErrLost
 		}
 		return nil // and it is over
 	})
@@ -157,7 +157,7 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 // start starts a match, with a group where there can be other nodes. Called by Use. Errors wrap those of package admin.
 func (f *Failover) start(def game.Def, o Order) error {
 	if f.scheduler.Draining() {
-		return admin.ErrDraining
+		return vocab.ErrDraining
 	}
 	cfg := loop.Config{ID: o.Match, Game: def, Format: f.scheduler.Format()}
 	cfg.Lineup, cfg.Terms, cfg.AdmittedClient = o.Lineup, o.Terms, o.AdmittedClient
@@ -169,7 +169,7 @@ func (f *Failover) start(def game.Def, o Order) error {
 }
 
 // Resume continues a stored match that no other node has, in cfg.Epoch or later. core is nil if it has never run.
-// Errors: admin.ErrDraining if the node has stopped, admin.ErrUnreachable if a later attempt may succeed, and those of
+// Errors: vocab.ErrDraining if the node has stopped, vocab.ErrUnreachable if a later attempt may succeed, and those of
 // host.Start and host.Continue.
 func (f *Failover) Resume(cfg loop.Config, core *loop.Core, o host.Origin) (*host.Match, error) {
 	if r, ok := f.router.Record(cfg.ID); ok {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -217,14 +217,14 @@ func (d *drains) close() {
 // handleDrain lets this node begin to move its matches away.
 func (f *Failover) handleDrain(context.Context, string, peers.Nothing) (peers.Nothing, error) {
 	if f.drains.begin(f.peers.Life(), true, f.drain) == nil {
-		return peers.Nothing{}, admin.ErrDraining
+		return peers.Nothing{}, vocab.ErrDraining
 	}
 	return peers.Nothing{}, nil
 }
 
 // handleUndrain ends a drain. Rebalance then brings matches back.
 func (f *Failover) handleUndrain(ctx context.Context, _ string, _ peers.Nothing) (peers.Nothing, error) {
-	stopping := fmt.Errorf("%w: a shutdown cannot be undone", admin.ErrDraining)
+	stopping := fmt.Errorf("%w: a shutdown cannot be undone", vocab.ErrDraining)
 	undone := make(chan error, 1)
 	over := f.drains.begin(f.peers.Life(), false, func(context.Context) {
 		if was := f.scheduler.Draining(); !f.scheduler.Undrain() {

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -124,7 +124,7 @@ func TestPartsAreForgotten(t *testing.T) {
 // A match that could not be made here may be made elsewhere, where this node may then be wanted as a standby.
 func TestNoMemoryOfWhatDidNotBegin(t *testing.T) {
 	f := newFailover(t, false)
-	if err := f.Host(t.Context(), Order{Match: "m1", Spec: admin.MatchSpec{TickHz: -1}}); err == nil {
+	if err := f.Host(t.Context(), Order{Match: "m1", Spec: vocab.MatchSpec{TickHz: -1}}); err == nil {
 		t.Fatal("a match with a negative tick rate was made")
 	}
 	if tomb := f.book.Tomb("m1"); tomb != (guard.List{}) || f.get([]byte("m1")) != nil {

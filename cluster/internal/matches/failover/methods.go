@@ -11,7 +11,7 @@ var (
 	resignMethod       = peers.Declare[resignation, bool]("resign")
 )
 
-// DrainMethod has a node begin to migrate its matches. It fails with admin.ErrDraining if the node is stopping.
+// DrainMethod has a node begin to migrate its matches. It fails with vocab.ErrDraining if the node is stopping.
 var DrainMethod = peers.Declare[peers.Nothing, peers.Nothing]("drain")
 
 // UndrainMethod has a node end its drain, and take matches again. It fails if the node is stopping.

@@ -5,12 +5,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 )
 
 // Count adds to the counters of a node.
-func (f *Failover) Count(c *admin.ClusterCounters) {
+func (f *Failover) Count(c *vocab.ClusterCounters) {
 	for _, g := range f.list() {
 		part := "other"
 		if f.host.Get(g.match) != nil {

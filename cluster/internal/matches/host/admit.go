@@ -4,14 +4,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Admits returns why a player cannot have a seat now, or nil. Seats that are reserved for others count as taken. The
-// errors are, in this order, admin.ErrMoved, ErrFailed, admin.ErrOver, ErrRemoved, ErrLocked and ErrMatchFull. Any
+// errors are, in this order, vocab.ErrMoved, ErrFailed, vocab.ErrOver, ErrRemoved, ErrLocked and ErrMatchFull. Any
 // goroutine.
 func (m *Match) Admits(player string) error {
 	i := m.Info()
@@ -19,7 +19,7 @@ func (m *Match) Admits(player string) error {
 	return refusal(i, m.Moved(), pending, []Reservation{{Player: m.seatID(i, pending, player)}})
 }
 
-// Admit reserves seats for all of some players, or for none, with the errors of Admits, or admin.ErrFull if the node
+// Admit reserves seats for all of some players, or for none, with the errors of Admits, or vocab.ErrFull if the node
 // has no room for them. fits, if not nil, may refuse them for a reason of its own, given the reservations so far; it
 // must not call Admit. Any goroutine.
 func (m *Match) Admit(list []Reservation, fits func(i *loop.Info, pending []Reservation) error) error {
@@ -66,7 +66,7 @@ func (m *Match) admit(list []Reservation, fits func(*loop.Info, []Reservation) e
 		return nil, err
 	}
 	if !m.reserved.add(list) {
-		return nil, admin.ErrOver
+		return nil, vocab.ErrOver
 	}
 	return list, nil
 }
@@ -144,28 +144,28 @@ func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) strin
 func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 	switch {
 	case moved:
-		return admin.ErrMoved
+		return vocab.ErrMoved
 	case i.Failure != "" && names.IsWorld(i.ID):
 		return ErrFailed
 	case i.Outcome != 0:
-		return admin.ErrOver
+		return vocab.ErrOver
 	}
 	needed, free := 0, i.Seats-i.Claimed()-len(pending)
 	for _, w := range wanted {
 		switch {
 		case i.Seated(w.Player):
 		case slices.Contains(i.Removed, w.Player):
-			return admin.ErrRemoved
+			return vocab.ErrRemoved
 		case i.Locked:
-			return admin.ErrLocked
+			return vocab.ErrLocked
 		case !Reserved(pending, w.Player):
 			needed++
 		case i.Claimed() >= i.Seats: // somebody who needs no reservation, such as a transfer, has the seat
-			return admin.ErrMatchFull
+			return vocab.ErrMatchFull
 		}
 	}
 	if needed > max(0, free) {
-		return admin.ErrMatchFull
+		return vocab.ErrMatchFull
 	}
 	return nil
 }

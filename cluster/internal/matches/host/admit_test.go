@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -22,20 +22,20 @@ func TestRefusal(t *testing.T) {
 		want            error
 	}{
 		"free seats":              {wanted: "a b"},
-		"too few for a party":     {wanted: "a b c", want: admin.ErrMatchFull},
-		"reserved for others":     {pending: "x y", wanted: "a", want: admin.ErrMatchFull},
+		"too few for a party":     {wanted: "a b c", want: vocab.ErrMatchFull},
+		"reserved for others":     {pending: "x y", wanted: "a", want: vocab.ErrMatchFull},
 		"reserved for the player": {pending: "a x", wanted: "a"},
 		"a reserved seat is taken": {
-			change: func(i *loop.Info) { i.Taken = 3 }, pending: "a", wanted: "a", want: admin.ErrMatchFull,
+			change: func(i *loop.Info) { i.Taken = 3 }, pending: "a", wanted: "a", want: vocab.ErrMatchFull,
 		},
 		"seated in a full and locked match": {
 			change: func(i *loop.Info) { i.Taken, i.Locked = 3, true }, pending: "x", wanted: "seated",
 		},
-		"locked":             {change: func(i *loop.Info) { i.Locked = true }, wanted: "a", want: admin.ErrLocked},
-		"kicked before full": {pending: "x y", wanted: "a kicked", want: admin.ErrRemoved},
-		"over":               {change: func(i *loop.Info) { i.Outcome = loop.OverEmpty }, wanted: "seated", want: admin.ErrOver},
+		"locked":             {change: func(i *loop.Info) { i.Locked = true }, wanted: "a", want: vocab.ErrLocked},
+		"kicked before full": {pending: "x y", wanted: "a kicked", want: vocab.ErrRemoved},
+		"over":               {change: func(i *loop.Info) { i.Outcome = loop.OverEmpty }, wanted: "seated", want: vocab.ErrOver},
 		"moved before over": {
-			change: func(i *loop.Info) { i.Outcome = loop.OverMoved }, moved: true, wanted: "a", want: admin.ErrMoved,
+			change: func(i *loop.Info) { i.Outcome = loop.OverMoved }, moved: true, wanted: "a", want: vocab.ErrMoved,
 		},
 	} {
 		i := &loop.Info{Seats: 3, Taken: 1, Present: []string{"seated"}, Removed: []string{"kicked"}}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/game/loop"
@@ -19,7 +19,7 @@ type announceRequest struct {
 
 // announceResponse is who was told, and which matches a node was just handing over: nobody in them was told.
 type announceResponse struct {
-	admin.Told
+	vocab.Told
 	Moving []string `json:"moving,omitempty"`
 }
 
@@ -49,7 +49,7 @@ func (h *Host) handleAnnounce(ctx context.Context, _ string, in announceRequest)
 }
 
 // Announce implements admin.Node.
-func (h *Host) Announce(ctx context.Context, to admin.Audience, text string) (told admin.Told, err error) {
+func (h *Host) Announce(ctx context.Context, to vocab.Audience, text string) (told vocab.Told, err error) {
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
 	defer cancel()
 	nodes := []string{to.Node}
@@ -60,10 +60,10 @@ func (h *Host) Announce(ctx context.Context, to admin.Audience, text string) (to
 		nodes = append(h.cfg.Peers.Others(), h.cfg.Peers.ID())
 	default:
 		if _, ok := h.cfg.Peers.Node(to.Node); !ok {
-			return told, admin.ErrNoNode
+			return told, vocab.ErrNoNode
 		}
 	}
-	parts := make([]admin.Told, len(nodes))
+	parts := make([]vocab.Told, len(nodes))
 	errs := make([]error, len(nodes))
 	var asked sync.WaitGroup
 	for i, node := range nodes {
@@ -84,20 +84,20 @@ func (h *Host) Announce(ctx context.Context, to admin.Audience, text string) (to
 }
 
 // announceIn tells everybody in a match something, wherever it is by now.
-func (h *Host) announceIn(ctx context.Context, match, text string) (admin.Told, error) {
+func (h *Host) announceIn(ctx context.Context, match, text string) (vocab.Told, error) {
 	got, err := routing.CallOwner(ctx, h.cfg.Router, match, announceMethod, announceRequest{match, text})
-	if errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, vocab.ErrNotFound) {
 		if _, unknown := h.cfg.Router.Owner(ctx, match); unknown == nil {
-			err = admin.ErrOver
+			err = vocab.ErrOver
 		}
 	}
 	return got.Told, err
 }
 
 // announceOn tells everybody in a node's matches something, also in those that are just leaving it.
-func (h *Host) announceOn(ctx context.Context, node, text string) (admin.Told, error) {
+func (h *Host) announceOn(ctx context.Context, node, text string) (vocab.Told, error) {
 	got, err := peers.Call(ctx, h.cfg.Peers, node, announceMethod, announceRequest{Text: text})
-	told := make([]admin.Told, len(got.Moving))
+	told := make([]vocab.Told, len(got.Moving))
 	var asked sync.WaitGroup
 	for i, match := range got.Moving {
 		asked.Go(func() { told[i], _ = h.announceIn(ctx, match, text) }) // one that ends meanwhile is left out

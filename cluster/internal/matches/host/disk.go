@@ -5,13 +5,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Origin is what a node knows of a match besides its state. It is sent to the standby as JSON.
 type Origin struct {
-	Spec admin.MatchSpec `json:"spec"`          // that the match was made from
+	Spec vocab.MatchSpec `json:"spec"`          // that the match was made from
 	Key  []byte          `json:"key,omitempty"` // hash of the idempotency key that made it
 	// FencingToken lets the match write checkpoints, if it is of a kind that has them; 0: it writes none.
 	FencingToken int64 `json:"generation,omitempty"`
@@ -25,18 +25,18 @@ func (o Origin) WithToken() Origin {
 	return o
 }
 
-// Disk stores the matches of a node; see package durable. Its errors are admin.ErrUnreachable.
+// Disk stores the matches of a node; see package durable. Its errors are vocab.ErrUnreachable.
 type Disk interface {
 	// Keep is called before a match starts or continues, and may give it a replica. started is called once it runs, and
 	// returns nil if the match is not stored.
 	Keep(cfg *loop.Config, o Origin) (started func(*Match) Keeper)
 	// Sleeping returns sleeping matches in the order of their ids. After an error it returns those that it could find.
-	Sleeping(ctx context.Context, scope Scope, q admin.MatchQuery) ([]admin.Match, error)
+	Sleeping(ctx context.Context, scope Scope, q vocab.MatchQuery) ([]vocab.Match, error)
 	// Seated is Sleeping for the matches in which any of a player's ids has a seat.
-	Seated(ctx context.Context, scope Scope, ids []string) ([]admin.Match, error)
+	Seated(ctx context.Context, scope Scope, ids []string) ([]vocab.Match, error)
 	// Waiting reports whether any of the ids may have a seat in a state that waits here for other nodes.
 	Waiting(ids []string) bool
-	// Find reports whether a stored match sleeps, without loading it. The error is admin.ErrNotFound if there is none.
+	// Find reports whether a stored match sleeps, without loading it. The error is vocab.ErrNotFound if there is none.
 	Find(ctx context.Context, match string) (asleep bool, err error)
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
 	Delete(ctx context.Context, match string) bool
@@ -75,12 +75,12 @@ func (noDisk) Await()                              {}
 func (noDisk) Seal() Exit                          { return Ended }
 func (noDisk) Revives() bool                       { return false }
 
-func (noDisk) Find(context.Context, string) (bool, error) { return false, admin.ErrNotFound }
+func (noDisk) Find(context.Context, string) (bool, error) { return false, vocab.ErrNotFound }
 
-func (noDisk) Sleeping(context.Context, Scope, admin.MatchQuery) ([]admin.Match, error) {
+func (noDisk) Sleeping(context.Context, Scope, vocab.MatchQuery) ([]vocab.Match, error) {
 	return nil, nil
 }
-func (noDisk) Seated(context.Context, Scope, []string) ([]admin.Match, error) { return nil, nil }
+func (noDisk) Seated(context.Context, Scope, []string) ([]vocab.Match, error) { return nil, nil }
 
 // UseDisk must be called before the first match starts.
 func (h *Host) UseDisk(d Disk) { h.disk = d }
@@ -96,26 +96,26 @@ func (h *Host) AwaitStored(match string) {
 func (m *Match) Revives() bool { return m.keeper.Revives() }
 
 // SeatedAsleep is Disk.Seated for a player. It wakes no match.
-func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]admin.Match, error) {
+func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]vocab.Match, error) {
 	ids := h.cfg.Players.IDs(player)
 	list, err := h.disk.Seated(ctx, scope, ids)
-	narrower := func(m admin.Match) bool { return len(h.SeatIDs(m.Game, player)) < len(ids) }
+	narrower := func(m vocab.Match) bool { return len(h.SeatIDs(m.Game, player)) < len(ids) }
 	if !slices.ContainsFunc(list, narrower) {
 		return list, err
 	}
 	own, failed := h.disk.Seated(ctx, scope, h.cfg.Players.SeatIDs(player, true))
-	return slices.DeleteFunc(list, func(m admin.Match) bool {
-		return narrower(m) && !slices.ContainsFunc(own, func(x admin.Match) bool { return x.ID == m.ID })
+	return slices.DeleteFunc(list, func(m vocab.Match) bool {
+		return narrower(m) && !slices.ContainsFunc(own, func(x vocab.Match) bool { return x.ID == m.ID })
 	}), cmp.Or(err, failed)
 }
 
 // Summary shows a match as the API does, with its roster and the results of its rounds.
-func (h *Host) Summary(m *Match) admin.Match {
+func (h *Host) Summary(m *Match) vocab.Match {
 	out, i := h.describe(m), m.Info()
 	out.Roster = i.Roster
 	out.Replication, out.ReplicationReason = "", "" // summaries are stored, and outlast the run that these describe
 	for _, r := range i.Results {
-		out.Rounds = append(out.Rounds, admin.RoundResult{Round: r.Round, Tick: r.Tick, Result: asJSON(r.Result)})
+		out.Rounds = append(out.Rounds, vocab.RoundResult{Round: r.Round, Tick: r.Tick, Result: asJSON(r.Result)})
 	}
 	return out
 }

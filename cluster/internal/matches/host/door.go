@@ -63,7 +63,7 @@ func (m *Match) knock(ctx context.Context, player string, v *Visitor,
 	return peers.Refusal(r.Err.Error())
 }
 
-// EntryID returns the id under which a player takes a seat in the match. The error is an admin.ErrUnreachable. Any
+// EntryID returns the id under which a player takes a seat in the match. The error is an vocab.ErrUnreachable. Any
 // goroutine.
 func (m *Match) EntryID(ctx context.Context, player string) (id string, err error) {
 	if !m.Config().Game.StableIDs {

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
 
 // seatHold returns for how long a match holds the seat of a disconnected player.
-func (h *Host) seatHold(def game.Def, spec admin.MatchSpec) time.Duration {
+func (h *Host) seatHold(def game.Def, spec vocab.MatchSpec) time.Duration {
 	if seconds := cmp.Or(spec.SeatHoldSeconds, def.SeatHold); seconds > 0 {
 		return time.Duration(seconds) * time.Second
 	}

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 )
 
 // Games are the rules that a node has; the first are the default.
 type Games []game.Def
 
-// Find finds a game by name; "" is the first. Errors wrap admin.ErrGame.
+// Find finds a game by name; "" is the first. Errors wrap vocab.ErrGame.
 func (l Games) Find(name string) (game.Def, error) {
 	var names []string
 	for _, g := range l {
@@ -21,13 +21,13 @@ func (l Games) Find(name string) (game.Def, error) {
 		}
 		names = append(names, g.Name)
 	}
-	return game.Def{}, fmt.Errorf("%w: %.40q (this server has %s)", admin.ErrGame, name, strings.Join(names, ", "))
+	return game.Def{}, fmt.Errorf("%w: %.40q (this server has %s)", vocab.ErrGame, name, strings.Join(names, ", "))
 }
 
 // Loading returns the definition with which loop.Upgrade takes over a match that was created from spec. version runs
 // the match or has stored it, and rollback is that version's game.Def.OldestRollback. Loading reports false if there is
 // no such game, or if it neither loads that version nor may take the match back.
-func (l Games) Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool) {
+func (l Games) Loading(name string, version, rollback uint32, spec vocab.MatchSpec) (game.Def, bool) {
 	def, err := l.Find(name)
 	if err != nil || def.Name != name {
 		return game.Def{}, false

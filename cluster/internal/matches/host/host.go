@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/recordings"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
@@ -53,7 +53,7 @@ type Config struct {
 	Flush func(m *Match)
 	// Restored is called before the first tick of a match that continues from a disk, which waits for it. It may be nil.
 	Restored func(m *Match)
-	// Room returns an admin.ErrFull if the node has no room for so many more players in a match. It may be nil.
+	// Room returns an vocab.ErrFull if the node has no room for so many more players in a match. It may be nil.
 	Room func(m *Match, players int, s Standing) error
 	// Tap is loop.Config.Tap for the matches that want a replay. hosted returns nil while the match starts.
 	Tap func(m *loop.Match, hosted func() *Match) loop.Tap
@@ -351,7 +351,7 @@ func (h *Host) Get(id string) *Match {
 	return h.running[id]
 }
 
-// Find returns a match that runs here, and wakes it if it sleeps. The errors are admin.ErrOver, ErrMoved, ErrNotFound,
+// Find returns a match that runs here, and wakes it if it sleeps. The errors are vocab.ErrOver, ErrMoved, ErrNotFound,
 // and ErrUnreachable if the match is stored here but cannot run now.
 func (h *Host) Find(id string) (*Match, error) {
 	if m := h.Get(id); m != nil {
@@ -394,7 +394,7 @@ func (h *Host) All() []*Match {
 }
 
 // Loading is Games.Loading with this node's default seat hold.
-func (h *Host) Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool) {
+func (h *Host) Loading(name string, version, rollback uint32, spec vocab.MatchSpec) (game.Def, bool) {
 	def, ok := h.cfg.Games.Loading(name, version, rollback, spec)
 	def.SeatHold = int((h.seatHold(def, spec) + time.Second - 1) / time.Second)
 	return def, ok

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -29,7 +29,7 @@ func TestGate(t *testing.T) {
 		}
 		m.HoldOrders()
 		began := time.Now()
-		if err := order(); err != admin.ErrMoved || done != 2 || time.Since(began) != moveTime {
+		if err := order(); err != vocab.ErrMoved || done != 2 || time.Since(began) != moveTime {
 			t.Errorf("after %v: %v", time.Since(began), err)
 		}
 		m.TakeOrders()

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -38,7 +38,7 @@ func (h *Host) handleInvoke(ctx context.Context, _ string, in invokeRequest) (ou
 	return invokeResponse{Reply: r.Data}, nil
 }
 
-// Ask is Submit for a request that has a reply, and waits for that. After an admin.ErrUnreachable the match may have
+// Ask is Submit for a request that has a reply, and waits for that. After an vocab.ErrUnreachable the match may have
 // handled the request; after other errors it has not. Any goroutine.
 func (m *Match) Ask(ctx context.Context, request func() (<-chan loop.Reply, error)) (loop.Reply, error) {
 	var replies <-chan loop.Reply
@@ -82,7 +82,7 @@ func (h *Host) Invoke(ctx context.Context, match, method string, argument []byte
 	case err == nil:
 		return nil, errors.New(*out.Error)
 	}
-	for _, unsent := range []error{admin.ErrNotFound, admin.ErrOver, admin.ErrMoved, admin.ErrBusy, admin.ErrTooLarge} {
+	for _, unsent := range []error{vocab.ErrNotFound, vocab.ErrOver, vocab.ErrMoved, vocab.ErrBusy, vocab.ErrTooLarge} {
 		if errors.Is(err, unsent) {
 			return nil, fmt.Errorf("%w: match %s: %w", game.ErrCallRefused, match, err)
 		}

@@ -4,9 +4,9 @@ import (
 	"crypto/sha256"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/game/loop"
@@ -194,22 +194,22 @@ func (h *Host) end(m *Match) {
 }
 
 // Lose gives a stored match that cannot continue its result, unless it has one. m is what was last known of it.
-func (h *Host) Lose(m admin.Match, spec admin.MatchSpec, key []byte, why string) {
+func (h *Host) Lose(m vocab.Match, spec vocab.MatchSpec, key []byte, why string) {
 	if h.cfg.Results.Has(m.ID) {
 		return
 	}
 	h.exits[Lost].Add(1)
 	h.cfg.Log.Error("match lost", "match", m.ID, "game", m.Game, "cause", why)
-	h.endStored(m, spec, key, admin.OutcomeLost)
+	h.endStored(m, spec, key, vocab.OutcomeLost)
 }
 
 // Deleted is Lose for a stored match that an operator has deleted.
-func (h *Host) Deleted(m admin.Match, spec admin.MatchSpec, key []byte) {
+func (h *Host) Deleted(m vocab.Match, spec vocab.MatchSpec, key []byte) {
 	h.cfg.Log.Info("stored match deleted", "match", m.ID, "game", m.Game)
 	h.endStored(m, spec, key, loop.OverFinished.String())
 }
 
-func (h *Host) endStored(m admin.Match, spec admin.MatchSpec, key []byte, outcome string) {
+func (h *Host) endStored(m vocab.Match, spec vocab.MatchSpec, key []byte, outcome string) {
 	h.stopped.forget(m.ID)
 	def, _ := h.cfg.Games.Find(m.Game) // without the game, the node's seat hold applies
 	ending := unfinished(m.Roster, h.seatHold(def, spec))
@@ -222,7 +222,7 @@ func (h *Host) endStored(m admin.Match, spec admin.MatchSpec, key []byte, outcom
 	if m.Started.IsZero() {
 		m.Started = m.Ended
 	}
-	if (spec.Replay || def.Replays) && outcome != admin.OutcomeLost { // a lost match may still run behind a partition
+	if (spec.Replay || def.Replays) && outcome != vocab.OutcomeLost { // a lost match may still run behind a partition
 		h.cfg.Ended(m.ID)
 	}
 	sum := Sum(spec)
@@ -246,12 +246,12 @@ func (h *Host) Made(id string) (sum [sha256.Size]byte, ok bool) {
 // absent says why a match does not run here.
 func (h *Host) absent(id string) error {
 	if h.cfg.Results.Has(id) {
-		return admin.ErrOver
+		return vocab.ErrOver
 	}
 	ctx, cancel := h.cfg.Peers.Within(peers.CallTime)
 	defer cancel()
 	if r, ok := h.cfg.Router.Record(id); ok && r.Live() || h.cfg.Router.MayExist(ctx, id) {
-		return admin.ErrMoved // since the request was sent here
+		return vocab.ErrMoved // since the request was sent here
 	}
-	return admin.ErrNotFound
+	return vocab.ErrNotFound
 }

@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -94,9 +94,9 @@ func TestExits(t *testing.T) {
 				t.Errorf("%v: left as %v with the outcome %q and %d flushes", exit, m.Exit(), h.outcome("m1"),
 					h.flushed.Load())
 			}
-			wantErr := admin.ErrMoved // nobody is told of an end that has no result
+			wantErr := vocab.ErrMoved // nobody is told of an end that has no result
 			if want.outcome != "" {
-				wantErr = admin.ErrOver
+				wantErr = vocab.ErrOver
 			}
 			if _, err := h.Find("m1"); !errors.Is(err, wantErr) {
 				t.Errorf("%v: Find says %v", exit, err)
@@ -115,7 +115,7 @@ func TestMatchThatHasEndedKeepsItsResult(t *testing.T) {
 		<-m.Done()
 		m.Leave(Parked)
 		<-m.Gone()
-		h.Lose(admin.Match{ID: "m1"}, admin.MatchSpec{}, nil, "a stale file")
+		h.Lose(vocab.Match{ID: "m1"}, vocab.MatchSpec{}, nil, "a stale file")
 		if m.Exit() != Ended || h.outcome("m1") != "finished" {
 			t.Errorf("left as %v with the outcome %q", m.Exit(), h.outcome("m1"))
 		}
@@ -144,10 +144,10 @@ func TestLostMatchGetsAResultThatAllNodesFind(t *testing.T) {
 	withHost(t, true, func(h *rig) {
 		lost := directory.Record{Match: "m1", Epoch: 4, Since: 1, Seq: 1, Owner: "gone", State: directory.Lost}
 		h.cfg.Router.Directory().Apply(time.Now(), []directory.Record{lost})
-		spec := admin.MatchSpec{Seats: 2}
-		h.Lose(admin.Match{ID: "m1", Online: 2, Protected: true}, spec, []byte("key"), "its node crashed")
+		spec := vocab.MatchSpec{Seats: 2}
+		h.Lose(vocab.Match{ID: "m1", Online: 2, Protected: true}, spec, []byte("key"), "its node crashed")
 		got, err := h.Match("m1")
-		if err != nil || got.Outcome != admin.OutcomeLost || got.Online != 0 || got.Protected || got.Ended.IsZero() {
+		if err != nil || got.Outcome != vocab.OutcomeLost || got.Online != 0 || got.Protected || got.Ended.IsZero() {
 			t.Errorf("%+v, %v", got, err)
 		}
 		if sum, ok := h.Made("m1"); !ok || sum != Sum(spec) {

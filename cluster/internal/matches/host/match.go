@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -54,14 +54,14 @@ type Match struct {
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet
 }
 
-func newMatch(m *netcode.Match, spec admin.MatchSpec, replicated bool) *Match {
+func newMatch(m *netcode.Match, spec vocab.MatchSpec, replicated bool) *Match {
 	x := &Match{Match: m, Labels: spec.Labels, Sum: Sum(spec), replicated: replicated, gone: make(chan struct{})}
 	x.synced.tick, x.regrouped, x.keeper = math.MaxUint32, make(chan struct{}, 1), noDisk{}
 	return x
 }
 
 // Sum tells specs apart: a key may come again with the same spec only.
-func Sum(spec admin.MatchSpec) [sha256.Size]byte {
+func Sum(spec vocab.MatchSpec) [sha256.Size]byte {
 	b, _ := json.Marshal(spec) // it was decoded, so it encodes
 	return sha256.Sum256(b)
 }
@@ -91,9 +91,9 @@ func (m *Match) Dispatch() { m.dispatch() }
 func (m *Match) Hold() { m.released.set(m.Match.Hold()) }
 
 // describe shows a match as the API does.
-func (h *Host) describe(m *Match) admin.Match {
+func (h *Host) describe(m *Match) vocab.Match {
 	i := m.Info()
-	out := admin.Match{
+	out := vocab.Match{
 		ID: i.ID, Game: i.Game, State: i.Phase.String(), Paused: i.Paused, Epoch: i.Epoch, Tick: i.Tick, TickHz: i.Hz, Round: i.Round,
 		Seats: i.Seats, Players: i.Taken, Online: i.Online, Owner: h.cfg.Peers.ID(), Scores: i.Scores, Labels: m.Labels,
 		Started: i.Started.UTC().Round(time.Millisecond), Result: asJSON(i.Result), Version: m.Header().Version,

@@ -17,7 +17,7 @@ const gatherTime = 30 * time.Second
 // about the size of one group.
 const unnamedSeats = 16
 
-// GroupSize returns for how many players a new room keeps seats, with its creator. named is its admin.MatchSpec.Seats.
+// GroupSize returns for how many players a new room keeps seats, with its creator. named is its vocab.MatchSpec.Seats.
 func GroupSize(named, seats int) int {
 	if named == 0 {
 		return min(seats, unnamedSeats)

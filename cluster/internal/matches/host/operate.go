@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/pages"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -20,7 +21,7 @@ import (
 const tokenLife = time.Hour
 
 // Match implements admin.Node.
-func (h *Host) Match(id string) (admin.Match, error) {
+func (h *Host) Match(id string) (vocab.Match, error) {
 	m, err := h.Find(id)
 	if err == nil {
 		out := h.describe(m)
@@ -35,19 +36,19 @@ func (h *Host) Match(id string) (admin.Match, error) {
 	if r, ok := h.cfg.Results.Get(id); ok {
 		return r.Match, nil
 	}
-	return admin.Match{}, err
+	return vocab.Match{}, err
 }
 
 type matchesResponse struct {
-	Matches []admin.Match `json:"matches"`        // ascending, at most one more than was asked for
+	Matches []vocab.Match `json:"matches"`        // ascending, at most one more than was asked for
 	More    bool          `json:"more,omitempty"` // others follow, for which there was no room
 }
 
-func (h *Host) handleMatches(ctx context.Context, from string, in admin.MatchQuery) (matchesResponse, error) {
+func (h *Host) handleMatches(ctx context.Context, from string, in vocab.MatchQuery) (matchesResponse, error) {
 	all := slices.DeleteFunc(h.All(), func(m *Match) bool { return m.ID() <= in.After })
 	slices.SortFunc(all, func(a, b *Match) int { return strings.Compare(a.ID(), b.ID()) })
 	in.Limit = max(0, in.Limit) + 1
-	var list []admin.Match
+	var list []vocab.Match
 	for i := 0; i < len(all) && len(list) < in.Limit; i++ {
 		if x := h.describe(all[i]); in.Takes(&x) {
 			list = append(list, x)
@@ -57,13 +58,13 @@ func (h *Host) handleMatches(ctx context.Context, from string, in admin.MatchQue
 		asleep, _ := h.disk.Sleeping(ctx, ThisNode, in)
 		list = append(list, asleep...)
 	}
-	slices.SortStableFunc(list, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
-	list = slices.CompactFunc(list, func(a, b admin.Match) bool { return a.ID == b.ID }) // one that is just waking
+	slices.SortStableFunc(list, func(a, b vocab.Match) int { return strings.Compare(a.ID, b.ID) })
+	list = slices.CompactFunc(list, func(a, b vocab.Match) bool { return a.ID == b.ID }) // one that is just waking
 	return matchesResponse(pageOf(list, in)), nil
 }
 
 // pageOf returns the first matches of a list, in the form that a query asks for.
-func pageOf(list []admin.Match, q admin.MatchQuery) pages.Page {
+func pageOf(list []vocab.Match, q vocab.MatchQuery) pages.Page {
 	list = list[:min(len(list), q.Limit)]
 	for i := range list {
 		if q.Brief {
@@ -74,7 +75,7 @@ func pageOf(list []admin.Match, q admin.MatchQuery) pages.Page {
 }
 
 // Matches implements admin.Node.
-func (h *Host) Matches(ctx context.Context, q admin.MatchQuery) (list []admin.Match, more bool, silent []string) {
+func (h *Host) Matches(ctx context.Context, q vocab.MatchQuery) (list []vocab.Match, more bool, silent []string) {
 	parts, silent := peers.CallAll(ctx, h.cfg.Peers, matchesMethod, q)
 	all := make([]pages.Page, len(parts))
 	for i, p := range parts {
@@ -87,7 +88,7 @@ func (h *Host) Matches(ctx context.Context, q admin.MatchQuery) (list []admin.Ma
 	if err != nil {
 		silent = append(silent, "store")
 	}
-	list, more = pages.Merge(all, q.Limit, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
+	list, more = pages.Merge(all, q.Limit, func(a, b vocab.Match) int { return strings.Compare(a.ID, b.ID) })
 	h.ShowStopped(ctx, list)
 	return list, more, silent
 }
@@ -99,8 +100,8 @@ func (h *Host) DeleteMatch(id string) error {
 	}
 	m, err := h.Find(id)
 	switch {
-	case errors.Is(err, admin.ErrOver):
-		return admin.ErrNotFound
+	case errors.Is(err, vocab.ErrOver):
+		return vocab.ErrNotFound
 	case err != nil:
 		return err
 	}
@@ -114,8 +115,8 @@ func (h *Host) DeleteMatch(id string) error {
 // Tokens implements admin.Node.
 func (h *Host) Tokens(match string, players []admin.Player) (map[string]string, error) {
 	m, err := h.Find(match)
-	if errors.Is(err, admin.ErrOver) {
-		return nil, admin.ErrNotFound
+	if errors.Is(err, vocab.ErrOver) {
+		return nil, vocab.ErrNotFound
 	} else if err != nil {
 		return nil, err
 	}
@@ -133,16 +134,16 @@ func (h *Host) Tokens(match string, players []admin.Player) (map[string]string, 
 	return tokens, nil
 }
 
-// CheckClaims returns an admin.ErrInvalid if a player's claims do not fit into a token.
+// CheckClaims returns an vocab.ErrInvalid if a player's claims do not fit into a token.
 func CheckClaims(player string, claims admin.AnyJSON) error {
 	if len(claims) > maxClaims {
 		return fmt.Errorf("%w: player %.64q: claims are %d bytes, the maximum is %d",
-			admin.ErrInvalid, player, len(claims), maxClaims)
+			vocab.ErrInvalid, player, len(claims), maxClaims)
 	}
 	return nil
 }
 
-// Sign returns a player's token for a match on any node. The error is an admin.ErrInvalid.
+// Sign returns a player's token for a match on any node. The error is an vocab.ErrInvalid.
 func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, error) {
 	if err := CheckClaims(p.ID, p.Claims); err != nil {
 		return "", err
@@ -157,7 +158,7 @@ func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, e
 	signed, err := h.cfg.Keys.SignPlayer(who)
 	if err != nil {
 		return "", fmt.Errorf("%w: player %.64q: the id must be 1 to %d printable ASCII characters without spaces",
-			admin.ErrInvalid, p.ID, token.MaxID)
+			vocab.ErrInvalid, p.ID, token.MaxID)
 	}
 	return signed, nil
 }
@@ -171,7 +172,7 @@ func (h *Host) Kick(ctx context.Context, match, player, reason string) error {
 	h.cfg.Players.TryLoad(ctx, player)
 	ids, present := h.cfg.Players.IDs(player), m.Info().Present
 	if ids = slices.DeleteFunc(ids, func(id string) bool { return !slices.Contains(present, id) }); len(ids) == 0 {
-		return admin.ErrNoPlayer
+		return vocab.ErrNoPlayer
 	}
 	if reason == "" {
 		reason = "removed by an operator"
@@ -194,16 +195,16 @@ func (h *Host) Pause(ctx context.Context, match string, on bool) error {
 }
 
 // End implements admin.Node.
-func (h *Host) End(ctx context.Context, match string, result []byte) (admin.Match, error) {
+func (h *Host) End(ctx context.Context, match string, result []byte) (vocab.Match, error) {
 	m, err := h.Find(match)
 	if err != nil {
-		return admin.Match{}, err
+		return vocab.Match{}, err
 	}
 	if err := m.Submit(ctx, func() error { return m.Finish(result) }); err != nil {
-		return admin.Match{}, err
+		return vocab.Match{}, err
 	}
 	if err := m.ended(ctx); err != nil {
-		return admin.Match{}, err
+		return vocab.Match{}, err
 	}
 	return h.Match(match)
 }
@@ -221,7 +222,7 @@ func (h *Host) Event(ctx context.Context, match string, data []byte) error {
 const maxClaims = 256
 
 // Tally counts the matches for /metrics.
-func (h *Host) Tally(k *admin.Counters) {
+func (h *Host) Tally(k *vocab.Counters) {
 	k.Matches, k.Unprotected = map[string]int{}, map[string]int{}
 	k.Exits = map[string]uint64{}
 	for e := Ended; int(e) < len(exits); e++ {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -18,7 +18,7 @@ const (
 
 // errUncertain is the answer to an order of which another node may not know that continues the match.
 var errUncertain = fmt.Errorf("%w: the standby has not confirmed the change, so a failover could undo it",
-	admin.ErrUnreachable)
+	vocab.ErrUnreachable)
 
 // HoldOrders holds orders back while the match is handed over. What came before is in its inbox when HoldOrders returns.
 func (m *Match) HoldOrders() { m.gate.shut() }
@@ -27,7 +27,7 @@ func (m *Match) HoldOrders() { m.gate.shut() }
 func (m *Match) TakeOrders() { m.gate.open() }
 
 // Submit puts something into a match's inbox with order, which returns loop.ErrOver, loop.ErrBusy or loop.ErrSize, once the match is not being
-// handed over. After admin.ErrMoved it has not: the match continues elsewhere.
+// handed over. After vocab.ErrMoved it has not: the match continues elsewhere.
 func (m *Match) Submit(ctx context.Context, order func() error) error {
 	limit := time.NewTimer(moveTime)
 	defer limit.Stop()
@@ -41,15 +41,15 @@ func (m *Match) Submit(ctx context.Context, order func() error) error {
 		case <-m.gone:
 			return m.apiError(loop.ErrOver)
 		case <-limit.C:
-			return admin.ErrMoved
+			return vocab.ErrMoved
 		case <-ctx.Done():
-			return admin.ErrMoved
+			return vocab.ErrMoved
 		}
 	}
 }
 
 // Commit is Submit, and returns when what order put into the inbox survives this node: the ticks that can have taken it have been released,
-// so another node has them, or there is none that could continue. An error that wraps admin.ErrUnreachable says that it may or may not have
+// so another node has them, or there is none that could continue. An error that wraps vocab.ErrUnreachable says that it may or may not have
 // been heeded.
 func (m *Match) Commit(ctx context.Context, order func() error) error {
 	if err := m.Submit(ctx, order); err != nil || !m.replicated {
@@ -79,13 +79,13 @@ func (m *Match) ended(ctx context.Context) error {
 	case <-m.gone:
 		switch {
 		case m.Moved(), m.Exit() == Fenced, m.Exit() == Failed:
-			return admin.ErrMoved
+			return vocab.ErrMoved
 		case m.Stopped() && m.replicated:
 			return errUncertain
 		}
 		return nil
 	case <-time.After(endTime):
-		return fmt.Errorf("%w: timed out waiting for the match to end", admin.ErrBusy)
+		return fmt.Errorf("%w: timed out waiting for the match to end", vocab.ErrBusy)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -95,13 +95,13 @@ func (m *Match) ended(ctx context.Context) error {
 func (m *Match) apiError(err error) error {
 	switch {
 	case errors.Is(err, loop.ErrOver) && (m.Moved() || m.interrupted() || m.Revives() && m.Exit() != Ended):
-		return admin.ErrMoved
+		return vocab.ErrMoved
 	case errors.Is(err, loop.ErrOver):
-		return admin.ErrOver
+		return vocab.ErrOver
 	case errors.Is(err, loop.ErrBusy):
-		return fmt.Errorf("%w: %w", admin.ErrBusy, err)
+		return fmt.Errorf("%w: %w", vocab.ErrBusy, err)
 	case errors.Is(err, loop.ErrSize):
-		return fmt.Errorf("%w for a match", admin.ErrTooLarge)
+		return fmt.Errorf("%w for a match", vocab.ErrTooLarge)
 	}
 	return err
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -35,7 +35,7 @@ type PlayerQuery struct {
 
 	Awaiting string `json:"awaiting,omitempty"` // a save name; see Host.AwaitAnswers
 
-	Moving string `json:"moving,omitempty"` // the node fails with admin.ErrMoved until this match has come to it
+	Moving string `json:"moving,omitempty"` // the node fails with vocab.ErrMoved until this match has come to it
 
 	StoreTimeout time.Duration `json:"-"` // after which Seats does without the store's sleeping matches; 0: its own
 }
@@ -141,7 +141,7 @@ func (h *Host) askNewOwner(ctx context.Context, match string, q PlayerQuery) (go
 		got, err = h.askNode(ctx, owner, q)
 		return err
 	})
-	got.Partial = got.Partial || err != nil && !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver)
+	got.Partial = got.Partial || err != nil && !errors.Is(err, vocab.ErrNotFound) && !errors.Is(err, vocab.ErrOver)
 	return got
 }
 
@@ -173,7 +173,7 @@ func merge(parts []Whereabouts) (all Whereabouts) {
 
 func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out Whereabouts, _ error) {
 	if m := h.Get(q.Moving); q.Moving != "" && (m == nil || m.Moved()) && !h.cfg.Results.Has(q.Moving) {
-		return out, admin.ErrMoved
+		return out, vocab.ErrMoved
 	}
 	ids := h.cfg.Players.IDs(q.Player)
 	if q.Seats {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -43,7 +43,7 @@ func (m *Match) replicate(list []Reservation) {
 }
 
 // confirm is replicate for one seat, and waits for up to confirmTime until that is released. The errors are
-// admin.ErrMoved and ErrOver.
+// vocab.ErrMoved and ErrOver.
 func (m *Match) confirm(ctx context.Context, seat Reservation) error {
 	list := m.forState([]Reservation{seat})
 	if !m.replicated || list == nil {
@@ -54,15 +54,15 @@ func (m *Match) confirm(ctx context.Context, seat Reservation) error {
 	defer cancel()
 	switch r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return m.NoteReservations(list...) }); {
 	case errors.Is(r.Err, loop.ErrUnreleased):
-		return admin.ErrMoved
-	case errors.Is(err, admin.ErrMoved), errors.Is(err, admin.ErrOver):
+		return vocab.ErrMoved
+	case errors.Is(err, vocab.ErrMoved), errors.Is(err, vocab.ErrOver):
 		return err
 	}
 	return nil
 }
 
 // ConfirmPromises waits until the match would keep its reservations and its lineup in a failover, which normally takes
-// a tick, and at most confirmTime. The errors are admin.ErrMoved and ErrOver. Any goroutine.
+// a tick, and at most confirmTime. The errors are vocab.ErrMoved and ErrOver. Any goroutine.
 func (m *Match) ConfirmPromises(ctx context.Context) error {
 	pending, _ := m.Reservations(m.Info())
 	k := slices.IndexFunc(pending, func(r Reservation) bool { return !loop.IsStandIn(r.Player) })

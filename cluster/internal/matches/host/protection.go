@@ -30,7 +30,7 @@ func (p Protection) AfterCheck(failure error) Protection {
 	return p
 }
 
-// replication returns admin.Match.Replication, and its reason.
+// replication returns vocab.Match.Replication, and its reason.
 func (p Protection) replication() (how, why string) {
 	switch p.Mode {
 	case replica.Switched:

@@ -101,7 +101,7 @@ func (m *Match) StopUnlessAwaited() {
 }
 
 // SleepUnlessAwaited lets the match leave as Asleep if allow agrees, and reports whether it does. It stays while
-// somebody with a reservation has yet to come. Admit then answers admin.ErrMoved. It does not wait for
+// somebody with a reservation has yet to come. Admit then answers vocab.ErrMoved. It does not wait for
 // Admit, so the match's goroutine may call it.
 func (m *Match) SleepUnlessAwaited(allow func() bool) bool {
 	if !m.reserved.admitting.TryLock() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -11,7 +12,7 @@ import (
 // KeepsWatch reports whether the match stores a token.Watch. One that could not be raised may not.
 func (m *Match) KeepsWatch() bool { return m.Header().Format >= journal.Format8 }
 
-// checkViewpoint returns an admin.ErrInvalid if the match cannot give a player the viewpoint that they are to have.
+// checkViewpoint returns an vocab.ErrInvalid if the match cannot give a player the viewpoint that they are to have.
 func (m *Match) checkViewpoint(p admin.Player) error {
 	var problem string
 	switch v := p.Viewpoint; {
@@ -30,5 +31,5 @@ func (m *Match) checkViewpoint(p admin.Player) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%w: player %.64q: %s", admin.ErrInvalid, p.ID, problem)
+	return fmt.Errorf("%w: player %.64q: %s", vocab.ErrInvalid, p.ID, problem)
 }

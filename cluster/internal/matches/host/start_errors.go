@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -63,11 +63,11 @@ func (h *Host) FailedStarts() map[string]string {
 func (h *Host) creationError(name string, err error) error {
 	switch {
 	case errors.Is(err, netcode.ErrFull):
-		return fmt.Errorf("%w: %w", admin.ErrFull, err)
+		return fmt.Errorf("%w: %w", vocab.ErrFull, err)
 	case errors.Is(err, netcode.ErrDraining):
-		return fmt.Errorf("%w: %w", admin.ErrDraining, err)
+		return fmt.Errorf("%w: %w", vocab.ErrDraining, err)
 	case errors.Is(err, game.ErrSettings), errors.Is(err, loop.ErrConfig):
-		return fmt.Errorf("%w: %w", admin.ErrInvalid, err)
+		return fmt.Errorf("%w: %w", vocab.ErrInvalid, err)
 	case err == nil, errors.Is(err, netcode.ErrExists):
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -31,10 +32,10 @@ type matchState struct {
 func (h *Host) StateRoute() admin.Route {
 	const summary = "Get the state of a running match, including hidden fields"
 	return admin.Op("getMatchState", "GET /v1/matches/{id}/state", http.StatusOK, summary, h.state).
-		Fails(admin.ErrNotFound, admin.ErrOver, admin.ErrBusy).At(h.cfg.Router.Owner)
+		Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy).At(h.cfg.Router.Owner)
 }
 
-// Look is loop.Match.Look for a match of this node. It returns the errors of Find, admin.ErrOver, or admin.ErrBusy
+// Look is loop.Match.Look for a match of this node. It returns the errors of Find, vocab.ErrOver, or vocab.ErrBusy
 // when ctx is done; f may then still be called. Any goroutine but the match's.
 func (h *Host) Look(ctx context.Context, id string, f func(tick uint32, world game.Match)) error {
 	m, err := h.Find(id)
@@ -45,10 +46,10 @@ func (h *Host) Look(ctx context.Context, id string, f func(tick uint32, world ga
 	go func() { done <- m.Look(f) }() // it waits for as long as a tick hangs
 	select {
 	case <-ctx.Done():
-		return admin.ErrBusy
+		return vocab.ErrBusy
 	case err := <-done:
 		if err != nil {
-			return admin.ErrOver
+			return vocab.ErrOver
 		}
 		return nil
 	}
@@ -67,7 +68,7 @@ func (h *Host) state(c *admin.Call, in stateIn) (matchState, error) {
 	}
 	if n := len(answer.State) + len(answer.Saved); n > maxShownState {
 		return matchState{}, fmt.Errorf("%w: the state is %d bytes, the maximum that can be shown is %d",
-			admin.ErrInvalid, n, maxShownState)
+			vocab.ErrInvalid, n, maxShownState)
 	}
 	c.Header.Set("Cache-Control", "no-store")
 	return answer, nil

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
@@ -19,7 +19,7 @@ import (
 // This file remembers the stored matches that do not run because of their game. That depends on the program, so it is
 // not stored with them: a node forgets it when it is replaced, and when the match runs again or is gone.
 
-// ErrFailed is an admin.ErrUnreachable for a world whose game logic has failed.
+// ErrFailed is an vocab.ErrUnreachable for a world whose game logic has failed.
 var ErrFailed = peers.Unavailable("%v", peers.ErrWorldFailed)
 
 // The values of Stop.Reason.
@@ -59,7 +59,7 @@ func (x Stop) Text() string {
 }
 
 // show adds no value to Match.State, because clients that were generated from a release's API reject unknown ones.
-func (x Stop) show(m *admin.Match) {
+func (x Stop) show(m *vocab.Match) {
 	if m.Outcome != "" { // of the loop, while the world goes on
 		m.State, m.Outcome = loop.Running.String(), ""
 	}
@@ -137,7 +137,7 @@ func (s *stoppedMatches) done() {
 }
 
 // NoteUnloadable notes why a stored match cannot be loaded. m is what was last known of it.
-func (h *Host) NoteUnloadable(id string, m admin.Match, why string) {
+func (h *Host) NoteUnloadable(id string, m vocab.Match, why string) {
 	x := Stop{Match: id, Reason: stopUnloadable, Detail: game.CutText(why, maxDetail), Game: m.Game, Name: m.Name}
 	if def, err := h.cfg.Games.Find(m.Game); m.World && (err != nil || def.Saves) {
 		x.Saves = m.Players
@@ -200,7 +200,7 @@ func (h *Host) recovered(x Stop) bool {
 		_, live := h.cfg.Router.Live(ctx, x.Match)
 		return live
 	}
-	return errors.Is(err, admin.ErrNotFound)
+	return errors.Is(err, vocab.ErrNotFound)
 }
 
 // ForgetStopped tells all nodes that a match has another state now.
@@ -221,7 +221,7 @@ func (h *Host) handleStopped(_ context.Context, _ string, ids []string) ([]Stop,
 }
 
 // ShowStopped sets the Failure of the matches of a list that any node knows not to run.
-func (h *Host) ShowStopped(ctx context.Context, list []admin.Match) {
+func (h *Host) ShowStopped(ctx context.Context, list []vocab.Match) {
 	var ids []string
 	at := map[string]int{}
 	for i, m := range list {

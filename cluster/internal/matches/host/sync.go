@@ -71,7 +71,7 @@ func (m *Match) Synced() uint32 { return m.synced.get() }
 // it. Call Dispatch afterwards. Any goroutine.
 func (m *Match) SetSynced(tick uint32) { m.synced.set(tick) }
 
-// AwaitSync waits until a tick is synced for which loop.Core.NeedsSync was true. The error is an admin.ErrUnreachable.
+// AwaitSync waits until a tick is synced for which loop.Core.NeedsSync was true. The error is an vocab.ErrUnreachable.
 // Any goroutine.
 func (m *Match) AwaitSync(ctx context.Context, tick uint32) error {
 	if !m.synced.await(ctx, tick, m.gone) {

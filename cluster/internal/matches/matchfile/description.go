@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Status says what had become of a match when its file was started. The values are stored.
@@ -25,9 +25,9 @@ type Description struct {
 	Status Status          `json:"status"`
 	Time   time.Time       `json:"time"`          // of this description
 	Wake   time.Time       `json:"wake,omitzero"` // of a sleeping match; zero if it has no deadline
-	Spec   admin.MatchSpec `json:"spec"`
+	Spec   vocab.MatchSpec `json:"spec"`
 	Key    []byte          `json:"key_hash,omitempty"` // of the idempotency key that created the match
-	Match  admin.Match     `json:"match"`              // as the API last showed it
+	Match  vocab.Match     `json:"match"`              // as the API last showed it
 
 	Nodes   int      `json:"nodes,omitempty"`      // size of the cluster
 	Members []string `json:"members,omitempty"`    // data folders of its standby and witness, or else their node ids

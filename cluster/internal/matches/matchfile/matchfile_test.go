@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/blockfile"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/game"
@@ -64,8 +64,8 @@ func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int,
 	}
 	d := Description{
 		Status: as, Time: sampleTime, Wake: sampleTime.Add(time.Hour), Key: []byte("key"), Nodes: 3, Epoch: 5,
-		Spec:  admin.MatchSpec{Game: "adder", SeatHoldSeconds: 60, Labels: map[string]string{"order": "17"}},
-		Match: admin.Match{ID: "msample", Game: "adder", Roster: []loop.Participant{{ID: "ada"}}},
+		Spec:  vocab.MatchSpec{Game: "adder", SeatHoldSeconds: 60, Labels: map[string]string{"order": "17"}},
+		Match: vocab.Match{ID: "msample", Game: "adder", Roster: []loop.Participant{{ID: "ada"}}},
 	}
 	if as == Marker {
 		return AppendClock(AppendMarker(nil, &d), sampleTime.Add(5*time.Second)), nil, nil

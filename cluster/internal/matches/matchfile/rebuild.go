@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/blockfile"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -28,7 +28,7 @@ const (
 // Games are the games of a program.
 type Games interface {
 	// Loading returns the definition that takes over a match; see host.Games.Loading.
-	Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool)
+	Loading(name string, version, rollback uint32, spec vocab.MatchSpec) (game.Def, bool)
 }
 
 // timeFor returns the time for a game with a clock. Games of a node know the cluster's.
@@ -184,7 +184,7 @@ func (f *File) Continue(cfg *loop.Config, games Games, log *slog.Logger) (*loop.
 	if err != nil {
 		return nil, err
 	}
-	cfg.Game, _ = games.Loading(f.Header.Game, core.Header().Version, 0, admin.MatchSpec{}) // as it is
+	cfg.Game, _ = games.Loading(f.Header.Game, core.Header().Version, 0, vocab.MatchSpec{}) // as it is
 	cfg.Restored = true
 	if f.Status != Sleeping {
 		cfg.Phase = float64(1+rand.IntN(32)) / 32

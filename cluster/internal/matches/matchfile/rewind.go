@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -63,7 +63,7 @@ func (f *File) vacated(games Games) (*loop.Core, error) {
 // the world may not have delivered. The world sleeps in it, and is due soon. With run, the game first sees its
 // present players leave, if it can, so that it writes their saves. Over may be called once. The error is an
 // Unloadable.
-func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.Event, error) {
+func (r *Rewind) Over(present *File, m vocab.Match, run bool) (*File, []results.Event, error) {
 	head, state := present.Header, present.State
 	if run && state != nil {
 		if core, err := present.vacated(r.games); err == nil {
@@ -86,7 +86,7 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 	}
 	now, h := time.Now(), &f.Header
 	f.Description = Description{Status: Sleeping, Time: now, Wake: now.Add(wakeAfter), Spec: present.Spec,
-		Key: present.Key, Epoch: present.Epoch, Match: admin.Match{
+		Key: present.Key, Epoch: present.Epoch, Match: vocab.Match{
 			ID: h.Match, Game: h.Game, Name: h.Name, World: true, Version: h.Version, Rollback: r.def.OldestRollback(),
 			State: r.core.Phase().String(), Paused: r.core.Paused(), Epoch: h.Epoch, Tick: f.Tick, TickHz: h.Hz,
 			Round: r.core.Round(), Seats: h.Seats, Owner: m.Owner, Scores: []loop.PlayerScore{}, Labels: m.Labels,
@@ -101,7 +101,7 @@ func (r *Rewind) Over(present *File, m admin.Match, run bool) (*File, []results.
 }
 
 // AsNew is Over for a world that does not exist yet. It gets a format, and with store it collects saves and results.
-func (r *Rewind) AsNew(id string, spec admin.MatchSpec, format journal.Format, store bool) (*File, error) {
+func (r *Rewind) AsNew(id string, spec vocab.MatchSpec, format journal.Format, store bool) (*File, error) {
 	head := r.core.Header()
 	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
 	head.Format, head.Key = max(format, loop.MinFormat(r.def)), journal.Key{} // Over gives it a key
@@ -117,6 +117,6 @@ func (r *Rewind) AsNew(id string, spec admin.MatchSpec, format journal.Format, s
 	if err != nil {
 		return nil, Unloadable{err}
 	}
-	f, _, err := r.Over(blank, admin.Match{ID: id, Labels: spec.Labels}, false)
+	f, _, err := r.Over(blank, vocab.Match{ID: id, Labels: spec.Labels}, false)
 	return f, err
 }

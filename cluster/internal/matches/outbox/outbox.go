@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -144,8 +144,8 @@ func (d *Dispatcher) all() (list []*worker) {
 }
 
 // Counters returns the metrics of each service.
-func (d *Dispatcher) Counters() map[string]admin.ServiceCounters {
-	all := map[string]admin.ServiceCounters{}
+func (d *Dispatcher) Counters() map[string]vocab.ServiceCounters {
+	all := map[string]vocab.ServiceCounters{}
 	for name, s := range d.services {
 		all[name] = s.counters()
 	}

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -143,8 +143,8 @@ func (s *service) report(t trouble, message string, attrs ...any) {
 	s.log.Log(context.Background(), level, message, append([]any{"service", s.Name}, attrs...)...)
 }
 
-func (s *service) counters() admin.ServiceCounters {
-	return admin.ServiceCounters{
+func (s *service) counters() vocab.ServiceCounters {
+	return vocab.ServiceCounters{
 		Running: len(s.slots), Queued: int(s.queued.Load()), Busy: time.Duration(s.busy.Load()),
 		Calls: map[string]uint64{
 			"ok": s.replied.Load(), "error": s.failed.Load(), "panic": s.panicked.Load(),

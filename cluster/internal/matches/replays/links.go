@@ -120,7 +120,7 @@ func (s *Service) whole(ctx context.Context, match string, marks archive.Marks) 
 	return s.survey(ctx, holdingRequest{Match: match, Until: math.MaxInt64, Marks: marks})
 }
 
-// Link returns a link on the node at playURL. Errors are an *httpapi.Problem, or wrap admin.ErrUnreachable.
+// Link returns a link on the node at playURL. Errors are an *httpapi.Problem, or wrap vocab.ErrUnreachable.
 func (s *Service) Link(ctx context.Context, playURL, match string, in ReplayRequest) (ReplayLink, error) {
 	var grants []string
 	if in.Player != "" {

@@ -30,7 +30,7 @@ func (s *Service) Hold(ctx context.Context, match string) {
 	}
 }
 
-// Delete deletes a replay. The errors are an admin.ErrUnreachable, and ErrNoReplay if no running node has it.
+// Delete deletes a replay. The errors are an vocab.ErrUnreachable, and ErrNoReplay if no running node has it.
 func (s *Service) Delete(ctx context.Context, match string) error {
 	marks := archive.Marks{Deleted: s.now()}
 	v := s.whole(ctx, match, marks)

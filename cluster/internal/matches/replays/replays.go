@@ -18,8 +18,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
@@ -150,8 +150,8 @@ func (s *Service) Close(ctx context.Context) {
 }
 
 // Tally adds to the node's metrics.
-func (s *Service) Tally(k *admin.Counters) {
-	k.Replays = admin.ReplayCounters{
+func (s *Service) Tally(k *vocab.Counters) {
+	k.Replays = vocab.ReplayCounters{
 		Bytes: s.archive.Bytes(), Unchecked: s.repairs.pending(), TicksLost: s.ticksLost.Load(),
 		Segments: map[string]uint64{
 			"stored": s.stored.Load(), "lost": s.lost.Load(), "damaged": s.damaged.Load(), "copied": s.copied.Load(),

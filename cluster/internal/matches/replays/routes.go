@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Routes are the operations of the admin API about replays.
@@ -12,9 +13,9 @@ func (s *Service) Routes() []admin.Route {
 	return []admin.Route{
 		admin.Op("createReplayLink", "POST /v1/matches/{id}/replay", http.StatusOK,
 			"Sign a link for watching a recorded match, later or with a delay", s.createLink).
-			Fails(ErrNoReplay, admin.ErrUnreachable),
+			Fails(ErrNoReplay, vocab.ErrUnreachable),
 		admin.Op("deleteReplay", "DELETE /v1/matches/{id}/replay", http.StatusNoContent,
-			"Delete the replay of a match, and store no more of it", s.delete).Fails(ErrNoReplay, admin.ErrUnreachable),
+			"Delete the replay of a match, and store no more of it", s.delete).Fails(ErrNoReplay, vocab.ErrUnreachable),
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/segment"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -64,7 +65,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if errors.Is(err, segment.ErrDamaged) {
 		err = errDamaged
-	} else if errors.Is(err, admin.ErrUnreachable) {
+	} else if errors.Is(err, vocab.ErrUnreachable) {
 		err = errUnreadable
 	}
 	if err != nil && !admin.Fail(w, err) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/archive"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays/segment"
 )
@@ -36,7 +36,7 @@ func TestTheCacheSkipsNoCheckOfAViewpoint(t *testing.T) {
 		check(2, secret)
 		check(1, empty)
 		check(3, empty)
-		if _, err := s.body(listed(1, "b"), id, ref, edition{}); !errors.Is(err, admin.ErrUnreachable) {
+		if _, err := s.body(listed(1, "b"), id, ref, edition{}); !errors.Is(err, vocab.ErrUnreachable) {
 			t.Errorf("%s with a silent node: %v", id, err)
 		}
 	}

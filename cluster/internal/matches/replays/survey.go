@@ -122,7 +122,7 @@ func (v *survey) check() error {
 	return cmp.Or(v.incomplete(), error(ErrNoReplay))
 }
 
-// incomplete returns an admin.ErrUnreachable if a node has not answered.
+// incomplete returns an vocab.ErrUnreachable if a node has not answered.
 func (v *survey) incomplete() error {
 	if len(v.silent) > 0 {
 		return peers.NoAnswer(v.silent[0])

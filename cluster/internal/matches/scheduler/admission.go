@@ -8,10 +8,10 @@ import (
 	"math"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -39,13 +39,13 @@ const (
 	servedDecay = 0.99
 )
 
-// An admin.ErrFull of Reserve may wrap these.
+// An vocab.ErrFull of Reserve may wrap these.
 var (
 	ErrNoSeats   = peers.ErrNoSeats
 	ErrNeverFits = peers.ErrNeverFits
 )
 
-// fullError returns the admin.ErrFull for a shortage. region may be "".
+// fullError returns the vocab.ErrFull for a shortage. region may be "".
 func fullError(region string, lacks admission.Shortage) error {
 	if region != "" {
 		region = " in region " + region
@@ -63,7 +63,7 @@ func fullError(region string, lacks admission.Shortage) error {
 	case admission.Runtime:
 		cause = errors.New("a node is not ready, because the game cannot run there")
 	}
-	return fmt.Errorf("%w%s: %w; try again later, or add a node", admin.ErrFull, region, cause)
+	return fmt.Errorf("%w%s: %w; try again later, or add a node", vocab.ErrFull, region, cause)
 }
 
 // likelySeats returns admission.Match.Seats. How full one world is says little about the next.
@@ -244,7 +244,7 @@ func (s *Scheduler) hasCPUForStandby() bool {
 }
 
 // Admit lets a match be created or woken here. Unless room is kept for it, there must be room now. Call done once it
-// runs or has failed. Errors are admin.ErrFull and admin.ErrUnreachable; after those, no room is kept any more.
+// runs or has failed. Errors are vocab.ErrFull and vocab.ErrUnreachable; after those, no room is kept any more.
 func (s *Scheduler) Admit(ctx context.Context, c Claim) (done func(), err error) {
 	in := c.request(Rules{Game: c.Spec.Game})
 	in.Trial = true

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
@@ -13,7 +13,7 @@ import (
 // Claim is a request for room for a match.
 type Claim struct {
 	Match   string
-	Spec    admin.MatchSpec
+	Spec    vocab.MatchSpec
 	Players int           // whose seats are promised with it
 	For     time.Duration // for which the room is kept; at least 2 s
 	Regions []string      // replace that of Spec; the first one with room is used
@@ -31,8 +31,8 @@ func WithOwed(ctx context.Context) context.Context { return context.WithValue(ct
 func Owed(ctx context.Context) bool { return ctx.Value(owedKey{}) != nil }
 
 // WakeClaim returns the Claim for a stored match. One with held seats is always owed.
-func WakeClaim(match string, m admin.Match, owed bool) Claim {
-	spec := admin.MatchSpec{Game: m.Game, Name: m.Name, Seats: m.Seats, TickHz: m.TickHz}
+func WakeClaim(match string, m vocab.Match, owed bool) Claim {
+	spec := vocab.MatchSpec{Game: m.Game, Name: m.Name, Seats: m.Seats, TickHz: m.TickHz}
 	return Claim{Match: match, Spec: spec, Owed: owed || m.Players > 0, Wake: m.Tick > 0}
 }
 
@@ -43,10 +43,10 @@ func (c Claim) request(rules Rules) roomRequest {
 	}
 }
 
-// WakeError returns the admin.ErrUnreachable for a sleeping match whose claim has failed. It also wraps peers.ErrNoRoom
+// WakeError returns the vocab.ErrUnreachable for a sleeping match whose claim has failed. It also wraps peers.ErrNoRoom
 // if room may come.
 func WakeError(err error) error {
-	if errors.Is(err, admin.ErrFull) && !errors.Is(err, ErrNeverFits) {
+	if errors.Is(err, vocab.ErrFull) && !errors.Is(err, ErrNeverFits) {
 		return peers.Unavailable("%v: %v", peers.ErrNoRoom, err)
 	}
 	return peers.Unavailable("the match sleeps, and no node can take it: %v", err)

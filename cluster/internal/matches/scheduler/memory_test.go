@@ -5,8 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/game"
@@ -27,7 +27,7 @@ func (busyHost) Count() int                                   { return 1 }
 func (busyHost) Sizes() map[int]int                           { return map[int]int{2: 1} }
 func (busyHost) Made(string) (sum [sha256.Size]byte, ok bool) { return sum, false }
 
-func (busyHost) Loading(_ string, version, _ uint32, _ admin.MatchSpec) (game.Def, bool) {
+func (busyHost) Loading(_ string, version, _ uint32, _ vocab.MatchSpec) (game.Def, bool) {
 	return game.Def{Version: version}, true
 }
 

@@ -1,7 +1,7 @@
 package scheduler
 
 import (
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -12,7 +12,7 @@ var (
 	surveyMethod  = peers.Declare[peers.Nothing, Report]("rebalance_survey")
 	offerMethod   = peers.Declare[offer, bool]("rebalance_offer")
 	releaseMethod = peers.Declare[string, peers.Nothing]("unreserve")
-	trialMethod   = peers.Declare[admin.MatchSpec, peers.Nothing]("trial")
+	trialMethod   = peers.Declare[vocab.MatchSpec, peers.Nothing]("trial")
 )
 
 // roomMethod is reserveMethod or standMethod.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
@@ -82,7 +82,7 @@ type roomRequest struct {
 	Cores   float64       `json:"cores,omitempty"` // that the match, or its like, needs on the caller; 0: not known
 	Trial   bool          `json:"trial,omitempty"` // the caller would ask for one
 
-	spec    admin.MatchSpec // for that trial
+	spec    vocab.MatchSpec // for that trial
 	copied  bool            // the asked node has a copy, which has reserved the memory of the match
 	running bool            // it is offered by the node that runs it, so Players has its seats
 }
@@ -119,7 +119,7 @@ func (s *Scheduler) penalty(r Rules) (load float64, unfit bool) {
 		_, err := s.host.Games().Find(r.Game)
 		return load, err != nil
 	}
-	def, ok := s.host.Loading(r.Game, r.Version, r.Rollback, admin.MatchSpec{})
+	def, ok := s.host.Loading(r.Game, r.Version, r.Rollback, vocab.MatchSpec{})
 	switch {
 	case ok && def.Version < r.Version:
 		load += earlierVersionPenalty

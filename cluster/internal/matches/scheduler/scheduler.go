@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
@@ -66,7 +66,7 @@ type Host interface {
 	Sizes() map[int]int
 	Made(match string) (sum [sha256.Size]byte, ok bool)
 	Games() host.Games
-	Loading(name string, version, rollback uint32, spec admin.MatchSpec) (game.Def, bool)
+	Loading(name string, version, rollback uint32, spec vocab.MatchSpec) (game.Def, bool)
 }
 
 // Scheduler finds nodes for matches. All methods may be called from any goroutine.
@@ -128,8 +128,8 @@ func (s *Scheduler) Methods() []peers.Handler {
 	}
 }
 
-// Reserve has the node that suits a new match best keep room for it, or renews that. Errors: admin.ErrRegion,
-// admin.ErrDraining, admin.ErrFull, and admin.ErrUnreachable if a node that may have room does not answer.
+// Reserve has the node that suits a new match best keep room for it, or renews that. Errors: vocab.ErrRegion,
+// vocab.ErrDraining, vocab.ErrFull, and vocab.ErrUnreachable if a node that may have room does not answer.
 func (s *Scheduler) Reserve(ctx context.Context, c Claim) (node string, err error) {
 	return s.ReserveWith(ctx, c, Rules{Game: c.Spec.Game})
 }
@@ -154,7 +154,7 @@ func (s *Scheduler) ReserveWith(ctx context.Context, c Claim, rules Rules) (stri
 		if silent, _ := place.Candidates(all, match, region); len(silent) > 0 {
 			err = peers.NoAnswer(silent[0])
 		}
-		if refusal == nil || errors.Is(refusal, admin.ErrRegion) {
+		if refusal == nil || errors.Is(refusal, vocab.ErrRegion) {
 			refusal = err
 		}
 	}
@@ -333,7 +333,7 @@ func (s *Scheduler) holdCopy(what roomRequest, tiers ...[]string) (node string, 
 }
 
 // Count adds to the counters of a node that is in a cluster.
-func (s *Scheduler) Count(c *admin.ClusterCounters) {
+func (s *Scheduler) Count(c *vocab.ClusterCounters) {
 	c.Totals["standby_not_partner"] = s.spilled.Load()
 }
 
@@ -385,9 +385,9 @@ func (s *Scheduler) nodes() []place.Node {
 func apiError(err error, region string) error {
 	switch {
 	case errors.Is(err, place.ErrNoRegion):
-		return fmt.Errorf("%w: %.40q", admin.ErrRegion, region)
+		return fmt.Errorf("%w: %.40q", vocab.ErrRegion, region)
 	case errors.Is(err, place.ErrDraining):
-		return admin.ErrDraining
+		return vocab.ErrDraining
 	default:
 		return fullError(region, admission.Matches)
 	}
@@ -417,7 +417,7 @@ func (s *Scheduler) ask(ctx context.Context, method roomMethod, what roomRequest
 			if err != nil {
 				got.Status = place.Refused
 			}
-			if errors.Is(err, admin.ErrUnreachable) {
+			if errors.Is(err, vocab.ErrUnreachable) {
 				s.peers.Suspect(a.Node)
 			}
 			answer := place.Reservation{Node: a.Node, Status: got.Status, Load: got.Load}

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/admission"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game/loop"
@@ -23,7 +23,7 @@ const (
 )
 
 // handleTrial returns when the cost of a match has been estimated.
-func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec admin.MatchSpec) (out peers.Nothing, _ error) {
+func (s *Scheduler) handleTrial(ctx context.Context, _ string, spec vocab.MatchSpec) (out peers.Nothing, _ error) {
 	def, err := s.host.Games().Find(spec.Game)
 	if err != nil {
 		return out, err

@@ -1,5 +1,6 @@
-// Package files reads what operators write for a node: keys, certificates, secrets and the rules of queues. All can be read anew while the node
-// runs, on SIGHUP or by the admin API, and are used all or not at all: a mistake in one leaves everything as it was.
+// Package files reads what operators write for a node: keys, certificates and secrets. These and other files can be
+// read anew while the node runs, on SIGHUP or by the admin API, and are used all or not at all: a mistake in one leaves
+// everything as it was.
 package files
 
 import (
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -68,13 +70,13 @@ func (f *Files) Routes() []admin.Route {
 	return []admin.Route{
 		admin.Op("reloadNode", "POST /v1/nodes/{id}/reload",
 			http.StatusOK, "Reload a node's keys, certificates and configuration files, as SIGHUP does", f.reloadNode).
-			Fails(admin.ErrNoNode, admin.ErrUnreachable),
+			Fails(vocab.ErrNoNode, vocab.ErrUnreachable),
 	}
 }
 
 func (f *Files) reloadNode(c *admin.Call, in reloadNodeIn) (reloaded, error) {
 	if _, ok := f.peers.Node(in.ID); !ok {
-		return reloaded{}, admin.ErrNoNode
+		return reloaded{}, vocab.ErrNoNode
 	}
 	ctx, cancel := context.WithTimeout(c, peers.CallTime)
 	defer cancel()
@@ -87,9 +89,9 @@ func (f *Files) Methods() []peers.Handler {
 		names, err := f.Reload()
 		switch {
 		case err != nil && len(names) > 0:
-			return reloaded{}, fmt.Errorf("%w: only %s reloaded: %w", admin.ErrInvalid, strings.Join(names, ", "), err)
+			return reloaded{}, fmt.Errorf("%w: only %s reloaded: %w", vocab.ErrInvalid, strings.Join(names, ", "), err)
 		case err != nil:
-			return reloaded{}, fmt.Errorf("%w: nothing was reloaded: %w", admin.ErrInvalid, err)
+			return reloaded{}, fmt.Errorf("%w: nothing was reloaded: %w", vocab.ErrInvalid, err)
 		}
 		return reloaded{append([]string{}, names...)}, nil
 	})}

@@ -173,7 +173,7 @@ func (r *Registry) Cut(ctx context.Context, ids []string) {
 }
 
 // Load adds those links of a player that only the store has: old ones, and those made by v0.3.0. It also ends those
-// whose Cut this node has missed. Call it where a player's id enters the node. The error is an admin.ErrUnreachable.
+// whose Cut this node has missed. Call it where a player's id enters the node. The error is an vocab.ErrUnreachable.
 func (r *Registry) Load(ctx context.Context, player string) error {
 	_, err := r.Stable(ctx, player)
 	return err
@@ -183,7 +183,7 @@ func (r *Registry) Load(ctx context.Context, player string) error {
 func (r *Registry) TryLoad(ctx context.Context, player string) { _ = r.load(ctx, player, loadTimeout) }
 
 // Stable returns the id that a player keeps through a sign-in: that of the first guest whose progress has moved to
-// their account, or else their own. The error is an admin.ErrUnreachable, if the store does not respond.
+// their account, or else their own. The error is an vocab.ErrUnreachable, if the store does not respond.
 func (r *Registry) Stable(ctx context.Context, player string) (string, error) {
 	return r.stable(ctx, player, stableTimeout)
 }

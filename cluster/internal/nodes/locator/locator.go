@@ -7,7 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -107,7 +107,7 @@ func (x *Index) current() layout {
 }
 
 // Count adds to the counters of a node that is in a cluster.
-func (x *Index) Count(c *admin.ClusterCounters) {
+func (x *Index) Count(c *vocab.ClusterCounters) {
 	c.Gauges["locator_keys"], c.Gauges["locator_unheard"] = x.home.size()
 	c.Totals["locator_asked_all"] = x.fallbacks.Load()
 }

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -86,21 +86,21 @@ func Of(err error) Reason {
 	if p, ok := errors.AsType[*httpapi.Problem](err); ok {
 		return problems[p.Kind]
 	}
-	unreachable := errors.Is(err, admin.ErrUnreachable)
+	unreachable := errors.Is(err, vocab.ErrUnreachable)
 	switch {
 	case errors.Is(err, peers.ErrWorldFailed):
 		return WorldFailed
 	case errors.Is(err, peers.ErrUnloadable):
 		return Unloadable
-	case errors.Is(err, admin.ErrMatchFull):
+	case errors.Is(err, vocab.ErrMatchFull):
 		return MatchFull
-	case errors.Is(err, admin.ErrLocked):
+	case errors.Is(err, vocab.ErrLocked):
 		return MatchLocked
-	case errors.Is(err, admin.ErrFull), unreachable && memory.IsShort(err):
+	case errors.Is(err, vocab.ErrFull), unreachable && memory.IsShort(err):
 		return ServerFull
-	case errors.Is(err, admin.ErrGame):
+	case errors.Is(err, vocab.ErrGame):
 		return UnknownGame
-	case unreachable, errors.Is(err, admin.ErrBusy), errors.Is(err, admin.ErrDraining),
+	case unreachable, errors.Is(err, vocab.ErrBusy), errors.Is(err, vocab.ErrDraining),
 		errors.Is(err, context.DeadlineExceeded):
 		return Unavailable
 	}

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 )
 
@@ -21,9 +21,9 @@ func TestOf(t *testing.T) {
 		err  error
 		want Reason
 	}{
-		{nil, ""}, {context.Canceled, ""}, {admin.ErrNotFound, ""}, {httpapi.NewProblem(403, "banned", ""), ""},
-		{full, ServerFull}, {Mark(WorldLimit, full), WorldLimit}, {admin.ErrUnreachable, Unavailable},
-		{fmt.Errorf("town: %w", admin.ErrMatchFull), MatchFull},
+		{nil, ""}, {context.Canceled, ""}, {vocab.ErrNotFound, ""}, {httpapi.NewProblem(403, "banned", ""), ""},
+		{full, ServerFull}, {Mark(WorldLimit, full), WorldLimit}, {vocab.ErrUnreachable, Unavailable},
+		{fmt.Errorf("town: %w", vocab.ErrMatchFull), MatchFull},
 		{errors.Join(nil, routing.UnloadableError("why")), Unloadable},
 	} {
 		if got := Of(c.err); got != c.want {

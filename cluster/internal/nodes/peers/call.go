@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
@@ -100,27 +100,27 @@ var callErrors = []struct {
 	code string
 	err  error
 }{
-	{"not_found", admin.ErrNotFound},
-	{"invalid", admin.ErrInvalid},
-	{"game", admin.ErrGame},
-	{"closed", admin.ErrClosed},
-	{"locked", admin.ErrLocked},
-	{"removed", admin.ErrRemoved},
-	{"match_full", admin.ErrMatchFull},
-	{"region", admin.ErrRegion},
-	{"full", admin.ErrFull},
-	{"draining", admin.ErrDraining},
-	{"key_reused", admin.ErrKeyReused},
-	{"lost", admin.ErrLost},
-	{"unreachable", admin.ErrUnreachable},
-	{"no_ticket", admin.ErrTicket},
-	{"player_busy", admin.ErrPlayerBusy},
-	{"assigned", admin.ErrAssigned},
-	{"no_node", admin.ErrNoNode},
-	{"over", admin.ErrOver},
-	{"moved_away", admin.ErrMoved}, // which is busy too
-	{"busy", admin.ErrBusy},
-	{"too_large", admin.ErrTooLarge},
+	{"not_found", vocab.ErrNotFound},
+	{"invalid", vocab.ErrInvalid},
+	{"game", vocab.ErrGame},
+	{"closed", vocab.ErrClosed},
+	{"locked", vocab.ErrLocked},
+	{"removed", vocab.ErrRemoved},
+	{"match_full", vocab.ErrMatchFull},
+	{"region", vocab.ErrRegion},
+	{"full", vocab.ErrFull},
+	{"draining", vocab.ErrDraining},
+	{"key_reused", vocab.ErrKeyReused},
+	{"lost", vocab.ErrLost},
+	{"unreachable", vocab.ErrUnreachable},
+	{"no_ticket", vocab.ErrTicket},
+	{"player_busy", vocab.ErrPlayerBusy},
+	{"assigned", vocab.ErrAssigned},
+	{"no_node", vocab.ErrNoNode},
+	{"over", vocab.ErrOver},
+	{"moved_away", vocab.ErrMoved}, // which is busy too
+	{"busy", vocab.ErrBusy},
+	{"too_large", vocab.ErrTooLarge},
 	{"refused", ErrRefused},
 	{"start", ErrStart},
 }
@@ -152,10 +152,10 @@ type remoteError struct {
 func (e *remoteError) Error() string { return e.text }
 func (e *remoteError) Unwrap() error { return e.err }
 
-// Unavailable returns an admin.ErrUnreachable whose text is only the given sentence. Clients get that text as the
+// Unavailable returns an vocab.ErrUnreachable whose text is only the given sentence. Clients get that text as the
 // detail of a problem, so callers pass it on without wrapping it. Of errors among args, it keeps only the causes.
 func Unavailable(format string, args ...any) error {
-	wrapped := admin.ErrUnreachable
+	wrapped := vocab.ErrUnreachable
 	for _, arg := range args {
 		if err, ok := arg.(error); ok {
 			wrapped = withCause(wrapped, causeOf(err))
@@ -164,10 +164,10 @@ func Unavailable(format string, args ...any) error {
 	return &remoteError{fmt.Sprintf(format, args...), wrapped}
 }
 
-// NoAnswer returns an admin.ErrUnreachable that names the node.
+// NoAnswer returns an vocab.ErrUnreachable that names the node.
 func NoAnswer(node string) error { return Unavailable("node %s is not responding", node) }
 
-// callFailed returns an admin.ErrUnreachable that wraps what went wrong on the way to a node, and names the cause once.
+// callFailed returns an vocab.ErrUnreachable that wraps what went wrong on the way to a node, and names the cause once.
 func callFailed(node string, err error) error {
 	how := "is unreachable"
 	var remote *link.Error
@@ -179,7 +179,7 @@ func callFailed(node string, err error) error {
 	case refusedDial(err):
 		how = "refuses connections"
 	}
-	return &remoteError{"node " + node + " " + how, errors.Join(admin.ErrUnreachable, err)}
+	return &remoteError{"node " + node + " " + how, errors.Join(vocab.ErrUnreachable, err)}
 }
 
 // fromCallError makes of what a call to a node failed with an error of package admin.

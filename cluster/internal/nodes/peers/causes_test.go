@@ -5,21 +5,21 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 )
 
 func TestCausesCrossCalls(t *testing.T) {
-	short := fmt.Errorf("%w: %w", admin.ErrFull, memory.ErrShort)
+	short := fmt.Errorf("%w: %w", vocab.ErrFull, memory.ErrShort)
 	for _, c := range []struct {
 		err, kind error
 		code      string
 		short     bool
 	}{
-		{short, admin.ErrFull, "full/memory", true},
-		{admin.ErrFull, admin.ErrFull, "full", false},
-		{Unavailable("no node can take it: %v", short), admin.ErrUnreachable, "unreachable/memory", true},
+		{short, vocab.ErrFull, "full/memory", true},
+		{vocab.ErrFull, vocab.ErrFull, "full", false},
+		{Unavailable("no node can take it: %v", short), vocab.ErrUnreachable, "unreachable/memory", true},
 		{Refusal("your robot has not enough memory"), ErrRefused, "refused", false},
 	} {
 		sent := asCallError(c.err)

@@ -3,7 +3,7 @@ package peers
 import (
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
@@ -11,12 +11,12 @@ import (
 const showGone = 20 * time.Second
 
 // List returns the nodes as the admin API shows them. Of this one it is told why it is not ready, nil if it is, and where players reach it.
-func (p *Peers) List(notReady error, url string) (list []admin.NodeInfo) {
+func (p *Peers) List(notReady error, url string) (list []vocab.NodeInfo) {
 	for _, x := range p.Nodes() {
 		if x.State != member.Alive && time.Since(x.Since) > showGone {
 			continue
 		}
-		i := admin.NodeInfo{
+		i := vocab.NodeInfo{
 			ID: x.ID, State: state(x), Region: x.Meta.Region, URL: x.Meta.URL, Version: x.Meta.Build,
 			Matches: x.Load.Matches, Players: x.Load.Players, Zone: x.Meta.Zone,
 		}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
@@ -235,7 +235,7 @@ func (p *Peers) pingAll(nodes []string) {
 	for _, id := range nodes {
 		asked.Go(func() {
 			got, err := Call(ctx, p, id, hereMethod, Nothing{})
-			if !errors.Is(err, admin.ErrUnreachable) {
+			if !errors.Is(err, vocab.ErrUnreachable) {
 				p.mu.Lock()
 				p.answers[id] = answer{time.Now(), got}
 				p.mu.Unlock()

@@ -22,7 +22,7 @@ func Declare[In, Out any](name string) Method[In, Out] { return Method[In, Out]{
 type Nothing struct{}
 
 // Call calls a method on a node, which may be this one, and waits for up to CallTime. Errors that the other node
-// returned are those of package admin again; admin.ErrUnreachable wraps all that went wrong on the way.
+// returned are those of package admin again; vocab.ErrUnreachable wraps all that went wrong on the way.
 func Call[In, Out any](ctx context.Context, p *Peers, node string, m Method[In, Out], in In) (Out, error) {
 	return CallWithin(ctx, 0, p, node, m, in)
 }

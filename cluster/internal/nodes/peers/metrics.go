@@ -1,9 +1,9 @@
 package peers
 
-import "github.com/overtime-server/overtime/cluster/admin"
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
 
 // Count adds to the counters of a node that is in a cluster.
-func (p *Peers) Count(c *admin.ClusterCounters) {
+func (p *Peers) Count(c *vocab.ClusterCounters) {
 	p.countMembers(c)
 	p.countLinks(c)
 	c.Totals["calls_to_all"] = p.askedAll.Load()
@@ -12,7 +12,7 @@ func (p *Peers) Count(c *admin.ClusterCounters) {
 	}
 }
 
-func (p *Peers) countMembers(c *admin.ClusterCounters) {
+func (p *Peers) countMembers(c *vocab.ClusterCounters) {
 	m := p.members.Stats()
 	c.Members["alive"], c.Members["left"], c.Members["dead"] = m.Alive, m.Left, m.Dead
 	c.Gauges["gossip_health"], c.Gauges["gossip_queue"] = m.Health, m.GossipQueue
@@ -25,7 +25,7 @@ func (p *Peers) countMembers(c *admin.ClusterCounters) {
 	c.Errors["member_refused_label"], c.Errors["member_refused_version"] = m.RefusedLabel, m.RefusedMeta+m.RefusedWire
 }
 
-func (p *Peers) countLinks(c *admin.ClusterCounters) {
+func (p *Peers) countLinks(c *vocab.ClusterCounters) {
 	l := p.links.Stats()
 	c.Gauges["links"], c.Gauges["link_breakers_open"], c.Gauges["link_bulk"] = l.Connected, l.BreakersOpen, l.BulkOpen
 	c.Totals["link_dials"], c.Totals["link_accepts"] = l.Dials, l.Accepts

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
 
@@ -127,7 +127,7 @@ func (p *Peers) asked(node string) bool {
 	ctx, cancel := p.WithLimit(p.life, probeTime, node)
 	defer cancel()
 	_, err := Call(ctx, p, node, hereMethod, Nothing{})
-	answers := !errors.Is(err, admin.ErrUnreachable)
+	answers := !errors.Is(err, vocab.ErrUnreachable)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if answers {

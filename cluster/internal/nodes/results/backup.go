@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/pages"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -28,7 +28,7 @@ const (
 
 // Backup asks a node to keep a result.
 type Backup struct {
-	Result  admin.Match `json:"result"`
+	Result  vocab.Match `json:"result"`
 	Spec    []byte      `json:"sum,omitempty"` // see Result.Spec
 	Key     []byte      `json:"key,omitempty"` // see Result.Key
 	Deliver bool        `json:"deliver"`       // until it is delivered
@@ -171,14 +171,14 @@ func (s *Store) Backups() int { return s.backups.count() }
 func (s *Store) Keep(from string, b Backup) error {
 	m := b.result()
 	if !token.ValidID(m.ID) || m.Ended.IsZero() {
-		return fmt.Errorf("%w: no result", admin.ErrInvalid)
+		return fmt.Errorf("%w: no result", vocab.ErrInvalid)
 	}
 	if b.Deliver && (s.hook == nil || !s.backups.put(from, m)) {
-		return admin.ErrFull
+		return vocab.ErrFull
 	}
 	s.learn(b)
 	if s.leaving.Load() { // checked last: if it is false, HandOver will see the result
-		return admin.ErrDraining
+		return vocab.ErrDraining
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
 
@@ -103,9 +103,9 @@ func (s *Store) offer(ctx context.Context, b Backup, nodes []string, silent *syn
 		err := s.peers.Keep(call, node, b)
 		cancel()
 		switch {
-		case err == nil, errors.Is(err, admin.ErrInvalid): // no other node would accept it either
+		case err == nil, errors.Is(err, vocab.ErrInvalid): // no other node would accept it either
 			return true
-		case errors.Is(err, admin.ErrFull):
+		case errors.Is(err, vocab.ErrFull):
 			full++
 		default:
 			silent.Store(node, true)

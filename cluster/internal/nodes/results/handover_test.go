@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // The node and its backup both leave while the receiver is down: a node that joined later lists and delivers the
@@ -25,7 +25,7 @@ func TestHandOverOfPendingDeliveries(t *testing.T) {
 			s.Flush()
 			s.HandOver(t.Context())
 		}
-		if err := b.Keep("c", m.backup(false)); !errors.Is(err, admin.ErrDraining) {
+		if err := b.Keep("c", m.backup(false)); !errors.Is(err, vocab.ErrDraining) {
 			t.Errorf("a node that has handed over takes a result: %v", err)
 		}
 		f.mu.Lock()

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/pages"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -162,7 +162,7 @@ func (s *Store) Own(player string, wanted func(match string) bool, offer bool) (
 
 // NewestFirst is the order of a player's results.
 func NewestFirst(a, b Own) int {
-	return byEnd(admin.Match{ID: b.Match, Ended: b.Ended}, admin.Match{ID: a.Match, Ended: a.Ended})
+	return byEnd(vocab.Match{ID: b.Match, Ended: b.Ended}, vocab.Match{ID: a.Match, Ended: a.Ended})
 }
 
 // HeldDropped counts the results that were dropped before their seat hold was over.

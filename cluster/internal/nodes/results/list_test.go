@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/pages"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Whatever the sizes and wherever they ended: page by page everybody gets every result once, in order, and no page is much too large.
@@ -20,7 +20,7 @@ func TestPagesAreWhole(t *testing.T) {
 		for i := range nodes {
 			nodes[i] = &Store{}
 		}
-		var want []admin.Match
+		var want []vocab.Match
 		for i := range rapid.IntRange(0, 30).Draw(rt, "results") {
 			m := match(fmt.Sprintf("m%02d", rapid.IntRange(0, 9).Draw(rt, "id")*100+i))
 			m.Ended = time.UnixMilli(int64(rapid.IntRange(1, 5).Draw(rt, "end")))
@@ -31,14 +31,14 @@ func TestPagesAreWhole(t *testing.T) {
 			want = append(want, m.Match)
 		}
 		slices.SortFunc(want, byEnd)
-		q := admin.ResultQuery{Limit: rapid.IntRange(1, 12).Draw(rt, "limit")}
-		var got []admin.Match
+		q := vocab.ResultQuery{Limit: rapid.IntRange(1, 12).Draw(rt, "limit")}
+		var got []vocab.Match
 		for more := true; more; {
 			var parts []Page
 			for _, s := range nodes {
 				parts = append(parts, s.Page(q))
 			}
-			var list []admin.Match
+			var list []vocab.Match
 			if list, more = merge(parts, q.Limit); more && len(list) == 0 || len(list) > q.Limit {
 				rt.Fatalf("a page of %d results, more: %v", len(list), more)
 			}
@@ -54,7 +54,7 @@ func TestPagesAreWhole(t *testing.T) {
 				q.After, q.AfterID = last.Ended.UnixMilli(), last.ID
 			}
 		}
-		if !slices.EqualFunc(got, want, func(a, b admin.Match) bool { return a.ID == b.ID }) {
+		if !slices.EqualFunc(got, want, func(a, b vocab.Match) bool { return a.ID == b.ID }) {
 			rt.Fatalf("%d results, want %d", len(got), len(want))
 		}
 	})

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/netcode"
 )
 
@@ -30,7 +30,7 @@ func wantResult(t *testing.T, s *Store, want Rank) {
 	if got.Rank() != want || keyed.Rank() != want {
 		t.Errorf("by id %v, by key %v, want %v", got.Rank(), keyed.Rank(), want)
 	}
-	list, _, _ := s.Results(t.Context(), admin.ResultQuery{Limit: 10})
+	list, _, _ := s.Results(t.Context(), vocab.ResultQuery{Limit: 10})
 	if len(list) != 1 || rankOf(list[0]) != want {
 		t.Errorf("listed %+v, want %v", list, want)
 	}
@@ -124,7 +124,7 @@ func TestRealResultIsFetched(t *testing.T) {
 		pass(time.Second)
 		b, finished := f.open(t, "b", r), ending("finished", 50)
 		b.recent.learn(finished)
-		list, _, _ := a.Results(t.Context(), admin.ResultQuery{Limit: 10})
+		list, _, _ := a.Results(t.Context(), vocab.ResultQuery{Limit: 10})
 		if len(list) != 1 || list[0].Outcome != "finished" {
 			t.Errorf("listed %+v", list)
 		}

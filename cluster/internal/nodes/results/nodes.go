@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
@@ -51,14 +51,14 @@ func (p nodes) Real(ctx context.Context, matches []string) []Backup {
 	return slices.Concat(parts...)
 }
 
-func (p nodes) Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
+func (p nodes) Results(ctx context.Context, q vocab.ResultQuery) (pages []Page, silent []string) {
 	return peers.CallAll(ctx, p.Peers, listMethod, q)
 }
 
 // Methods are what other nodes may call of this one.
 func (s *Store) Methods(self string) []peers.Handler {
 	return []peers.Handler{
-		peers.Handle(listMethod, func(_ context.Context, _ string, q admin.ResultQuery) (Page, error) {
+		peers.Handle(listMethod, func(_ context.Context, _ string, q vocab.ResultQuery) (Page, error) {
 			return s.Page(q), nil
 		}),
 		peers.Handle(realMethod, func(_ context.Context, _ string, matches []string) ([]Backup, error) {

@@ -1,6 +1,6 @@
 package results
 
-import "github.com/overtime-server/overtime/cluster/admin"
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
 
 // Rank is what decides between two results of one match. The zero value counts as a real result.
 type Rank struct {
@@ -9,10 +9,10 @@ type Rank struct {
 }
 
 // rankOf returns the rank of a result.
-func rankOf(m admin.Match) Rank { return Rank{m.Outcome, m.Tick} }
+func rankOf(m vocab.Match) Rank { return Rank{m.Outcome, m.Tick} }
 
 // Lost reports whether the result only says that no node could find the match.
-func (r Rank) Lost() bool { return r.Outcome == admin.OutcomeLost }
+func (r Rank) Lost() bool { return r.Outcome == vocab.OutcomeLost }
 
 // Beats reports whether a result replaces another one of the same match: a real one beats lost, and otherwise the later
 // tick wins.

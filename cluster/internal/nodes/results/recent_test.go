@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // Ten times as many matches as are kept, that somebody made and nobody entered, push no real one out, before and after a restart. They can still be asked for.
@@ -34,7 +34,7 @@ func TestUnusedMatchesPushNoneOut(t *testing.T) {
 	m.Unused, m.Ended = true, time.UnixMilli(1)
 	s.Ended(End{Result: m})
 	for range 2 {
-		if p := s.Page(admin.ResultQuery{Limit: 1000}); len(p.Results) != 100 {
+		if p := s.Page(vocab.ResultQuery{Limit: 1000}); len(p.Results) != 100 {
 			t.Errorf("%d results, want 100", len(p.Results))
 		}
 		if _, ok := s.Get("unused"); !ok {

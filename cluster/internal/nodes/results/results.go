@@ -11,15 +11,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/netcode"
 )
 
 // Result is a match that is over, with what is kept beside it and not shown by the API.
 type Result struct {
-	admin.Match
+	vocab.Match
 	Key  []byte `json:"key_hash,omitempty"`  // of the idempotency key that made the match; nil: none did, or that is not known
 	Spec []byte `json:"spec_hash,omitempty"` // of what the match was made from; on disk only beside a key
 
@@ -56,7 +56,7 @@ type Peers interface {
 	// Real asks all nodes that are alive for the real results of matches, see Store.Real.
 	Real(ctx context.Context, matches []string) []Backup
 	// Results asks all nodes that are alive, this one too, for a page, and says who did not answer.
-	Results(ctx context.Context, q admin.ResultQuery) (pages []Page, silent []string)
+	Results(ctx context.Context, q vocab.ResultQuery) (pages []Page, silent []string)
 }
 
 // Config is what a Store is made from.
@@ -134,7 +134,7 @@ func (s *Store) announce(m Result) {
 }
 
 // Count adds to the counters of a node that is in a cluster.
-func (s *Store) Count(c *admin.ClusterCounters) {
+func (s *Store) Count(c *vocab.ClusterCounters) {
 	c.Gauges["results_kept_seconds"] = int(s.recent.span().Seconds())
 }
 
@@ -147,7 +147,7 @@ type End struct {
 
 // Ended keeps a result, and returns when it survives this node if anything can be done for that: until then the standby must be ready to end
 // the match itself. It returns the result that counts: an earlier one, unless this one beats it.
-func (s *Store) Ended(e End) admin.Match {
+func (s *Store) Ended(e End) vocab.Match {
 	s.recent.diagnosed.take(&e.Result, 0)
 	kept, change := s.recent.put(e.Result)
 	s.announce(kept)
@@ -204,7 +204,7 @@ func (s *Store) Reload() (use func(), err error) {
 }
 
 // Counters are those of the webhook; nil if there is none.
-func (s *Store) Counters() *admin.WebhookCounters { return s.hook.counters() }
+func (s *Store) Counters() *vocab.WebhookCounters { return s.hook.counters() }
 
 // Failures is how many deliveries failed, by reason; nil if there is no webhook.
 func (s *Store) Failures() map[string]uint64 { return s.hook.reasons() }

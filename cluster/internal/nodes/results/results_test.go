@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 )
 
@@ -89,7 +89,7 @@ func (p peer) Real(_ context.Context, matches []string) (list []Backup) {
 	return list
 }
 
-func (p peer) Results(_ context.Context, q admin.ResultQuery) (pages []Page, silent []string) {
+func (p peer) Results(_ context.Context, q vocab.ResultQuery) (pages []Page, silent []string) {
 	stay, _ := p.Others()
 	for _, name := range append(stay, p.name) {
 		if s, err := p.get(name); err == nil {
@@ -189,7 +189,7 @@ func TestOpensWhatWasReleased(t *testing.T) {
 			t.Fatal(err)
 		}
 		pass(time.Minute)
-		list, more, _ := s.Results(t.Context(), admin.ResultQuery{Limit: 10})
+		list, more, _ := s.Results(t.Context(), vocab.ResultQuery{Limit: 10})
 		if len(list) != 3 || more || string(list[2].Result) != `{"winner":"p3"}` || list[2].Labels["mode"] != "duel" {
 			t.Errorf("listed: %+v", list)
 		}

@@ -13,7 +13,7 @@ import (
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 func encoded(letter string, n int) string {
@@ -88,7 +88,7 @@ func TestDeliveriesFollowStandardWebhooks(t *testing.T) {
 			}
 			return &http.Response{StatusCode: status, Body: http.NoBody}, nil
 		})
-		w.add(Result{Match: admin.Match{ID: "m1"}}, "")
+		w.add(Result{Match: vocab.Match{ID: "m1"}}, "")
 		time.Sleep(time.Hour)
 		w.close()
 		if attempts != 2 {

@@ -19,9 +19,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 func (c *Webhook) validate(data string) error {
@@ -345,13 +345,13 @@ func (w *webhook) close() {
 	w.client.CloseIdleConnections()
 }
 
-func (w *webhook) counters() *admin.WebhookCounters {
+func (w *webhook) counters() *vocab.WebhookCounters {
 	if w == nil {
 		return nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return &admin.WebhookCounters{
+	return &vocab.WebhookCounters{
 		Pending: w.list.pending(), Open: w.list.open(),
 		Delivered: w.delivered.Load(), Attempts: w.attempts.Load(), Dropped: w.dropped.Load(),
 	}
@@ -403,7 +403,7 @@ func (w *webhook) read(seq uint64) (m Result, ok bool) {
 		if w.list.holds(seq) {
 			w.also[seq] = x
 		}
-		return Result{Match: admin.Match{ID: x.event}}, false
+		return Result{Match: vocab.Match{ID: x.event}}, false
 	}
 	ok = err == nil && json.Unmarshal(body, &m) == nil && m.ID != ""
 	return m, ok

@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 const testSecret = "0123456789abcdef-secret"
@@ -86,7 +86,7 @@ var errLostAnswer = errors.New("connection reset after the request was taken")
 
 // match is the result of a match.
 func match(id string) Result {
-	return Result{Match: admin.Match{ID: id, Game: "tag", State: "ended", Outcome: "finished", Result: []byte(`{"winner":1}`)}}
+	return Result{Match: vocab.Match{ID: id, Game: "tag", State: "ended", Outcome: "finished", Result: []byte(`{"winner":1}`)}}
 }
 
 // pass lets virtual time pass, and what was to happen by then.

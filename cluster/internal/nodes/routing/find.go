@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -126,12 +126,12 @@ func (l *Location) Node() string {
 	return l.Record.Owner
 }
 
-// Find returns what is known of a match, here or elsewhere, within a few round trips. Errors: admin.ErrNotFound if no
-// node knows it; admin.ErrUnreachable if too many searches are on their way, if so many nodes are out of reach that one
+// Find returns what is known of a match, here or elsewhere, within a few round trips. Errors: vocab.ErrNotFound if no
+// node knows it; vocab.ErrUnreachable if too many searches are on their way, if so many nodes are out of reach that one
 // of them may know it, or if this node has just started, or if the match may be in a data folder or on a silent node.
 func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 	l, err := r.Search(ctx, match)
-	unknown := errors.Is(err, admin.ErrNotFound) && token.ValidID(match)
+	unknown := errors.Is(err, vocab.ErrNotFound) && token.ValidID(match)
 	switch {
 	case l.Stored:
 		err = peers.Unavailable("the match may be on a node that is not back yet")
@@ -145,7 +145,7 @@ func (r *Router) Find(ctx context.Context, match string) (Location, error) {
 func (r *Router) Running(ctx context.Context, match string) (directory.Record, error) {
 	l, err := r.Find(ctx, match)
 	if err == nil && !l.Record.Live() || err == nil && l.Record.Match == "" {
-		err = admin.ErrNotFound
+		err = vocab.ErrNotFound
 	}
 	return l.Record, err
 }
@@ -165,7 +165,7 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 	case node == r.self:
 		return "", nil
 	case l.Record.State == directory.Lost && l.Result == "":
-		return "", fmt.Errorf("%w: its server has failed", admin.ErrNotFound)
+		return "", fmt.Errorf("%w: its server has failed", vocab.ErrNotFound)
 	default:
 		return node, nil
 	}
@@ -174,16 +174,16 @@ func (r *Router) Owner(ctx context.Context, match string) (string, error) {
 // Search is Find, but trusts that there is no match that no node knows, also where this one is isolated.
 func (r *Router) Search(ctx context.Context, match string) (Location, error) {
 	if !token.ValidID(match) {
-		return Location{}, admin.ErrNotFound
+		return Location{}, vocab.ErrNotFound
 	}
 	l, err := r.searchNodes(ctx, match)
-	if l.Result != "" || err == nil && l.Record.Live() || err != nil && !errors.Is(err, admin.ErrNotFound) {
+	if l.Result != "" || err == nil && l.Record.Live() || err != nil && !errors.Is(err, vocab.ErrNotFound) {
 		return l, err
 	}
 	if directory.IsPrefix(match) { // anybody can compute or guess one, so only Named wakes a match by it
 		return l, err
 	}
-	if rec, wakeErr := r.disk.Wake(ctx, match); !errors.Is(wakeErr, admin.ErrNotFound) {
+	if rec, wakeErr := r.disk.Wake(ctx, match); !errors.Is(wakeErr, vocab.ErrNotFound) {
 		return Location{Record: rec}, wakeErr
 	}
 	return l, err
@@ -222,7 +222,7 @@ func (r *Router) locate(ctx context.Context, match string) (l Location, err erro
 	if !known && l.Result == "" {
 		if l, err = r.ask(ctx, match); err != nil {
 			silent := append(l.silent, r.silentHolders(match)...)
-			l.Stored = errors.Is(err, admin.ErrNotFound) &&
+			l.Stored = errors.Is(err, vocab.ErrNotFound) &&
 				(l.Stored || r.mayContinue(match) || r.anyInDoubt(ctx, match, silent))
 			return l, err
 		}
@@ -275,7 +275,7 @@ var errSearches = peers.Unavailable("too many match lookups are in progress")
 func (r *Router) ask(ctx context.Context, match string) (l Location, err error) {
 	others := r.peers.Others()
 	if len(others) == 0 {
-		return l, admin.ErrNotFound
+		return l, vocab.ErrNotFound
 	}
 	select {
 	case r.slots <- struct{}{}:
@@ -300,7 +300,7 @@ func (r *Router) ask(ctx context.Context, match string) (l Location, err error) 
 	case 2*silent > len(ranked): // of all: one of those asked last may be the only one of them
 		return l, peers.Unavailable("most of the nodes that could know the match are not responding")
 	}
-	return l, admin.ErrNotFound
+	return l, vocab.ErrNotFound
 }
 
 // reply is a node's answer to a whereRequest.

@@ -1,9 +1,9 @@
 package routing
 
-import "github.com/overtime-server/overtime/cluster/admin"
+import "github.com/overtime-server/overtime/cluster/internal/base/vocab"
 
 // Count adds to the counters of a node that is in a cluster.
-func (r *Router) Count(c *admin.ClusterCounters) {
+func (r *Router) Count(c *vocab.ClusterCounters) {
 	d := r.dir.Stats()
 	c.Gauges["directory_live"], c.Gauges["directory_tombstones"] = d.Live, d.Tombstones
 	c.Totals["directory_changed"], c.Totals["directory_stale"], c.Totals["directory_answered"] = d.Changed, d.Stale, d.Answered

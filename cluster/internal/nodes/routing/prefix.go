@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
@@ -51,7 +51,7 @@ func (r *Router) Room(ctx context.Context, prefix string) string {
 
 // Named finds the match whose name has a prefix, and wakes it if it sleeps. It also wakes a room that the
 // directory does not list. With thorough it asks all nodes, whose directories may be ahead of this one's. Errors are
-// admin.ErrNotFound and admin.ErrUnreachable.
+// vocab.ErrNotFound and vocab.ErrUnreachable.
 func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error) {
 	stored, missing := false, []string(nil)
 	if thorough && r.dir.Named(prefix) == "" {
@@ -63,7 +63,7 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 		}
 	}
 	if match := r.dir.Named(prefix); match != "" {
-		if rec, err := r.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) {
+		if rec, err := r.Running(ctx, match); !errors.Is(err, vocab.ErrNotFound) {
 			return rec, err
 		}
 	}
@@ -71,7 +71,7 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 	missing = append(missing, own.Match)
 	slices.Sort(missing)
 	for _, match := range slices.Compact(missing) { // its nodes may only be frozen, so the name is not free yet
-		if rec, err := r.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) { // which "" is
+		if rec, err := r.Running(ctx, match); !errors.Is(err, vocab.ErrNotFound) { // which "" is
 			return rec, err
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -34,19 +34,19 @@ func (r *Router) deserted(rec directory.Record) bool {
 }
 
 // endedOn returns the other node on which a match has ended. That node still tells players who were offline the final
-// state and the result. The error is admin.ErrNotFound if it is this node, or gone.
+// state and the result. The error is vocab.ErrNotFound if it is this node, or gone.
 func (r *Router) endedOn(l Location) (node string, err error) {
 	if node = l.Result; l.Record.State == directory.Ended {
 		node = l.Record.Owner
 	}
 	if node == "" || node == r.self || r.peers.Status(node) >= peers.Unreachable {
-		return "", admin.ErrNotFound
+		return "", vocab.ErrNotFound
 	}
 	return node, nil
 }
 
 // Route returns the node where players of a match connect who know it as of an epoch. It may wait until ctx is over: a standby that is about to
-// take over lets players wait who come too early. Errors: admin.ErrNotFound, or admin.ErrUnreachable where the match may exist.
+// take over lets players wait who come too early. Errors: vocab.ErrNotFound, or vocab.ErrUnreachable where the match may exist.
 func (r *Router) Route(ctx context.Context, match string, epoch uint32) (node string, err error) {
 	for began := time.Now(); ; {
 		l, err := r.Find(ctx, match)
@@ -69,7 +69,7 @@ func (r *Router) Route(ctx context.Context, match string, epoch uint32) (node st
 		}
 		select {
 		case <-ctx.Done():
-			return "", admin.ErrUnreachable
+			return "", vocab.ErrUnreachable
 		case <-time.After(waitAgain):
 		}
 	}
@@ -93,7 +93,7 @@ type Finder interface {
 	Refresh(ctx context.Context, node, match string)
 }
 
-// Follow calls f with the node that runs a match, again for as long as f returns admin.ErrMoved. It gives up after
+// Follow calls f with the node that runs a match, again for as long as f returns vocab.ErrMoved. It gives up after
 // peers.CallTime.
 func Follow(ctx context.Context, r Finder, match string, f func(ctx context.Context, owner string) error) error {
 	ctx, cancel := context.WithTimeout(ctx, peers.CallTime)
@@ -104,7 +104,7 @@ func Follow(ctx context.Context, r Finder, match string, f func(ctx context.Cont
 			return err
 		}
 		owner, _ := r.PlayedOn(rec)
-		if err = f(ctx, owner); !errors.Is(err, admin.ErrMoved) {
+		if err = f(ctx, owner); !errors.Is(err, vocab.ErrMoved) {
 			return err
 		}
 		select {

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // A player who was offline when a match ended is sent to its last owner, which has the result for them.
@@ -30,12 +30,12 @@ func TestRouteOfAnEndedMatch(t *testing.T) {
 		if node, err := other.Route(t.Context(), "m", 1); node != owner.self || err != nil {
 			t.Errorf("another node routes to %q, %v", node, err)
 		}
-		if _, err := owner.Route(t.Context(), "m", 1); !errors.Is(err, admin.ErrNotFound) {
+		if _, err := owner.Route(t.Context(), "m", 1); !errors.Is(err, vocab.ErrNotFound) {
 			t.Errorf("the owner says %v", err)
 		}
 		owner.peers.Close()
 		time.Sleep(20 * time.Second)
-		if _, err := other.Route(t.Context(), "m", 1); !errors.Is(err, admin.ErrNotFound) {
+		if _, err := other.Route(t.Context(), "m", 1); !errors.Is(err, vocab.ErrNotFound) {
 			t.Errorf("with the owner gone: %v", err)
 		}
 	})

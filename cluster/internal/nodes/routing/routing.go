@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 )
@@ -42,7 +42,7 @@ type Local interface {
 }
 
 // Disk is what this node knows of stored matches; see package durable. Its methods are called like Local's. A key is
-// the id of a match, or a prefix. Errors are admin.ErrNotFound, and admin.ErrUnreachable.
+// the id of a match, or a prefix. Errors are vocab.ErrNotFound, and vocab.ErrUnreachable.
 type Disk interface {
 	// Holds reports, without waiting, whether this node has a state of a match that no other node can find, and whether
 	// that match sleeps.
@@ -61,23 +61,23 @@ type UnloadableError string
 // Error returns all that players are told.
 func (UnloadableError) Error() string { return peers.ErrUnloadable.Error() }
 
-func (UnloadableError) Unwrap() []error { return []error{admin.ErrUnreachable, peers.ErrUnloadable} }
+func (UnloadableError) Unwrap() []error { return []error{vocab.ErrUnreachable, peers.ErrUnloadable} }
 
 // RevivingError has the id of a match that continues from its checkpoint once its renewal has run out.
 type RevivingError string
 
 func (RevivingError) Error() string { return "the match is about to continue from its checkpoint" }
-func (RevivingError) Unwrap() error { return admin.ErrUnreachable }
+func (RevivingError) Unwrap() error { return vocab.ErrUnreachable }
 
 // noDisk is the Disk until UseDisk.
 type noDisk struct{}
 
 func (noDisk) Holds(string) (bool, bool)                  { return false, false }
 func (noDisk) Awaiting() bool                             { return false }
-func (noDisk) Find(context.Context, string) (bool, error) { return false, admin.ErrNotFound }
+func (noDisk) Find(context.Context, string) (bool, error) { return false, vocab.ErrNotFound }
 
 func (noDisk) Wake(context.Context, string) (directory.Record, error) {
-	return directory.Record{}, admin.ErrNotFound
+	return directory.Record{}, vocab.ErrNotFound
 }
 
 // Router finds matches. All methods may be called from any goroutine.
@@ -118,7 +118,7 @@ func (r *Router) UseLocal(l Local) { r.local = l }
 // UseDisk may be called before the node serves.
 func (r *Router) UseDisk(d Disk) { r.disk = d }
 
-// Wake continues a match that this node holds. The error is an admin.ErrUnreachable if it cannot run now.
+// Wake continues a match that this node holds. The error is an vocab.ErrUnreachable if it cannot run now.
 func (r *Router) Wake(ctx context.Context, match string) error {
 	if !r.Stored(match) || directory.IsPrefix(match) || r.local.Runs(match, 0) || r.Elsewhere(match) {
 		return nil
@@ -126,7 +126,7 @@ func (r *Router) Wake(ctx context.Context, match string) error {
 	if _, over := r.result(match); over {
 		return nil
 	}
-	if _, err := r.disk.Wake(ctx, match); !errors.Is(err, admin.ErrNotFound) {
+	if _, err := r.disk.Wake(ctx, match); !errors.Is(err, vocab.ErrNotFound) {
 		return err
 	}
 	return nil
@@ -141,7 +141,7 @@ func (r *Router) Stored(match string) bool {
 // MayExist reports whether a match with an id or a prefix is stored, or that cannot be ruled out. It wakes nothing.
 func (r *Router) MayExist(ctx context.Context, key string) bool {
 	_, err := r.disk.Find(ctx, key)
-	return !errors.Is(err, admin.ErrNotFound)
+	return !errors.Is(err, vocab.ErrNotFound)
 }
 
 // Sleeps reports whether finding the match with an id or a prefix would wake it. It is false if that is not known.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
@@ -22,7 +23,7 @@ var errNoStore = httpapi.NewProblem(http.StatusNotFound, "no-store",
 // Routes are the operations of the admin API about the trail. If t is nil, they only say that they need a store.
 func (t *Trail) Routes() []admin.Route {
 	list := admin.Op("listAudit", "GET /v1/audit", http.StatusOK, "List operators' changes, newest first", t.list).
-		Fails(admin.ErrUnreachable)
+		Fails(vocab.ErrUnreachable)
 	if t == nil {
 		list = list.Disabled(errNoStore)
 	}

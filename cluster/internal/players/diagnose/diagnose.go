@@ -12,8 +12,8 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -56,7 +56,7 @@ var ErrNone = httpapi.NewProblem(http.StatusNotFound, "no-diagnostics",
 	"the match has no diagnostics: it is unknown, had no players, or ended too long ago")
 
 // Match returns the diagnostics of a match, running or ended, and wakes it if it sleeps. The caller may change them.
-// Errors are ErrNone, and admin.ErrUnreachable if a node or the database that may have them does not answer.
+// Errors are ErrNone, and vocab.ErrUnreachable if a node or the database that may have them does not answer.
 func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, error) {
 	var data []byte
 	node, err := s.cfg.Router.Owner(ctx, match)
@@ -64,7 +64,7 @@ func (s *Service) Match(ctx context.Context, match string) (*loop.Diagnostics, e
 		data, err = peers.Call(ctx, s.cfg.Peers, cmp.Or(node, s.cfg.Peers.ID()), matchMethod,
 			matchRequest{Match: match, Wake: true})
 	}
-	if errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, vocab.ErrNotFound) {
 		err = nil
 	}
 	log, _ := loop.DecodeDiagnostics(data)

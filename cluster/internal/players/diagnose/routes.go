@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -17,7 +18,7 @@ func (s *Service) Routes() []admin.Route {
 	return []admin.Route{
 		admin.Op("getMatchDiagnostics", "GET /v1/matches/{id}/diagnostics", http.StatusOK,
 			"Get the pings and delays of a match, running or ended, and the cause of lag", s.getMatch).
-			Fails(ErrNone, admin.ErrNoPlayer, admin.ErrUnreachable),
+			Fails(ErrNone, vocab.ErrNoPlayer, vocab.ErrUnreachable),
 		admin.Op("getPlayerDiagnostics", "GET /v1/players/{id}/diagnostics", http.StatusOK,
 			"Find a player's matches by time, with their pings and the cause of lag", s.getPlayer),
 	}
@@ -41,7 +42,7 @@ func parsePeriod(at string) (Period, error) {
 	}
 	if err != nil {
 		return Period{}, fmt.Errorf("%w: at must be a date and time with a zone, such as 2027-01-31T21:05+01:00",
-			admin.ErrInvalid)
+			vocab.ErrInvalid)
 	}
 	if t.Equal(t.Truncate(time.Minute)) {
 		return Period{t.UnixMilli(), t.Add(time.Minute).UnixMilli()}, nil
@@ -66,7 +67,7 @@ func (s *Service) getMatch(c *admin.Call, in matchIn) (MatchDiagnostics, error) 
 	}
 	if in.Player != "" {
 		if log = log.Only(s.ids(c, in.Player)...); len(log.Players) == 0 {
-			return MatchDiagnostics{}, admin.ErrNoPlayer
+			return MatchDiagnostics{}, vocab.ErrNoPlayer
 		}
 	}
 	return Show(in.ID, log, period), nil

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // A deletion removes a player's marks, but does not end their wait for leavers. The match that they were in may still

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // Values of Ticket.Reason, besides the matchmaker's. They are stored.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // wait reports a player who wants a match of some sort.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // CycleEvery is the time between two calls of Matcher.Due.

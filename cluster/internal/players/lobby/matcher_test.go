@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 func TestUnknownRegionsLeaveRoomForKnownOnes(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // A ready check holds a proposal until all its players have accepted it. Only its outcome is replicated: a new leader

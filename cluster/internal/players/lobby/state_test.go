@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // lab is a State with the Matcher of its leader.

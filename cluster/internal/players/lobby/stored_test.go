@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // A durable node stores commands and snapshots. Those of format 1 lead to the same state in every later release.

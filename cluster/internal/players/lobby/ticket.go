@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // Cancelled is the state of a ticket that was deleted. It is kept like any finished ticket, so that a waiting copy from

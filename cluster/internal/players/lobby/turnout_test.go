@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // duels runs a queue of two. A player whose name begins with "ghost" never connects; others do after a delay.

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -57,7 +57,7 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 }
 
 // enterNamed creates a match only if the visit says so.
-func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec admin.MatchSpec,
+func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, spec vocab.MatchSpec,
 	regions []string) (Place, error) {
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID})
 	need, key := lobby.NewNeed("named", def.Name, regions), names.Prefix(def, spec.Name)
@@ -88,7 +88,7 @@ func (a *API) enterNamed(r *http.Request, g token.Guest, v Visit, def game.Def, 
 				rec, err = a.cfg.Worlds.Enter(ctx, def, spec, permit, regionsOf(access))
 			}
 			if charged && outcomeOf(err).Refused() {
-				a.limits.refund(a.caller(r), founds && errors.Is(err, admin.ErrFull)) // else it is stored, and sleeps
+				a.limits.refund(a.caller(r), founds && errors.Is(err, vocab.ErrFull)) // else it is stored, and sleeps
 			}
 			return rec, err
 		}
@@ -121,8 +121,8 @@ func (a *API) namedSeat(r *http.Request, where whereabouts, at attempt, hasLine 
 			if revives && !(hasLine && (at.behind || at.Called)) {
 				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil
 			}
-			ending := errors.Is(err, admin.ErrOver) || errors.Is(err, admin.ErrNotFound)
-			if !ending && !errors.Is(err, admin.ErrMoved) {
+			ending := errors.Is(err, vocab.ErrOver) || errors.Is(err, vocab.ErrNotFound)
+			if !ending && !errors.Is(err, vocab.ErrMoved) {
 				return rec.Match, rec, err
 			}
 			if ctx.Err() != nil {

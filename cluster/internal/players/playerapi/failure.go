@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -37,7 +38,7 @@ func (e reworded) Unwrap() error { return e.error }
 
 func fullText(region string) string { return lobby.FullText(region) + ": try again in a moment" }
 
-// fullRegion is the admin.ErrFull of a player who can play in one region only, and who may want to choose another.
+// fullRegion is the vocab.ErrFull of a player who can play in one region only, and who may want to choose another.
 type fullRegion struct {
 	error
 	region string
@@ -47,7 +48,7 @@ func (e fullRegion) Unwrap() error { return e.error }
 
 // inRegions adds to the refusal of a need what the player should know about where it was tried.
 func inRegions(err error, need lobby.Need) error {
-	if len(need.Regions) == 1 && errors.Is(err, admin.ErrFull) {
+	if len(need.Regions) == 1 && errors.Is(err, vocab.ErrFull) {
 		return fullRegion{err, need.Regions[0]}
 	}
 	return err
@@ -59,10 +60,10 @@ var playerTexts = []reworded{
 	{peers.ErrUnloadable, "this match cannot be played right now: try again later"},
 	{peers.ErrNeverFits, "the servers cannot run this match"},
 	{peers.ErrNoRoom, fullText("")},
-	{admin.ErrFull, fullText("")},
-	{admin.ErrDraining, "the servers take no new players right now: try again later"},
-	{admin.ErrUnreachable, "the server cannot do this right now: try again in a moment"},
-	{admin.ErrClosed, "this match is private"},
+	{vocab.ErrFull, fullText("")},
+	{vocab.ErrDraining, "the servers take no new players right now: try again later"},
+	{vocab.ErrUnreachable, "the server cannot do this right now: try again in a moment"},
+	{vocab.ErrClosed, "this match is private"},
 }
 
 // forPlayer returns an error with a text for a player. Its problem type stays.
@@ -94,7 +95,7 @@ func (a *API) fail(w http.ResponseWriter, err error) {
 		a.hint(e.hint, "err", err)
 	} else if errors.Is(err, peers.ErrNeverFits) {
 		a.hint(peers.ErrNeverFits.Error())
-	} else if errors.Is(err, admin.ErrUnreachable) {
+	} else if errors.Is(err, vocab.ErrUnreachable) {
 		a.log.Debug("player request failed", "err", err)
 	}
 	if !admin.Fail(w, forPlayer(err)) {

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -19,11 +19,11 @@ func TestPlayersReadNoHintsForOperators(t *testing.T) {
 		err          error
 		kind, logged string
 	}{
-		{fmt.Errorf("%w: short of CPU; try again later, or add a node", admin.ErrFull), "full", ""},
-		{fmt.Errorf("%w: %w", admin.ErrFull, peers.ErrNeverFits), "full", "--max-players"},
+		{fmt.Errorf("%w: short of CPU; try again later, or add a node", vocab.ErrFull), "full", ""},
+		{fmt.Errorf("%w: %w", vocab.ErrFull, peers.ErrNeverFits), "full", "--max-players"},
 		{peers.Unavailable("node n1 is not responding"), "unreachable", ""},
-		{admin.ErrDraining, "draining", ""},
-		{admin.ErrClosed, "match-closed", ""},
+		{vocab.ErrDraining, "draining", ""},
+		{vocab.ErrClosed, "match-closed", ""},
 		{errNoStore, "no-store", "--store"},
 		{errors.New("node n1 has a fault"), "internal", "has a fault"},
 	} {

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
@@ -153,7 +153,7 @@ func (j *joining) ended(err error) (Place, error) {
 // isOver reports whether a join has failed because its match has ended, or may have.
 func isOver(err error) bool {
 	p, _ := errors.AsType[*httpapi.Problem](err)
-	return errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) || p != nil && p.Kind == "not-found"
+	return errors.Is(err, vocab.ErrNotFound) || errors.Is(err, vocab.ErrOver) || p != nil && p.Kind == "not-found"
 }
 
 // endingsAfter returns the question that follows an attempt to join. It asks for the result if the match is over.
@@ -206,7 +206,7 @@ func (a *API) rename(ctx context.Context, match string, who applicant) error {
 		}
 		_, err = routing.CallOwner(ctx, a.router, match, admitMethod, in)
 	}
-	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) {
+	if errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, vocab.ErrBusy) {
 		return err
 	}
 	return nil
@@ -284,11 +284,11 @@ func (a *API) handleAdmit(ctx context.Context, _ string, in askAdmit) (gotAdmit,
 		err = nil
 	case watching && (!in.Reserve || in.Spectator): // a spectator who returns as one needs no seat
 		err = m.AskDoor(ctx, id, in.Visitor)
-	case err != nil && !errors.Is(err, admin.ErrMatchFull):
+	case err != nil && !errors.Is(err, vocab.ErrMatchFull):
 	case closed && in.Visitor != nil && !in.Reserve: // a ticket whose reservation has expired
 		err = m.AskDoor(ctx, id, in.Visitor)
 	case closed:
-		err = admin.ErrClosed
+		err = vocab.ErrClosed
 	default:
 		err = offerLine(m, a.admitPlayer(ctx, m, seat, in, err))
 	}

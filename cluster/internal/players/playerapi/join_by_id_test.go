@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
@@ -32,11 +32,11 @@ func TestJoinByID(t *testing.T) {
 		p.Welcomed()
 		nodetest.Eventually(t, "quickplay leads back to the seat",
 			func() bool { return place("/v1/quickplay", `{"game":"tag"}`, bob).Field(t, "match_id") == match })
-		closed, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Game: "tag"}, "")
+		closed, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Game: "tag"}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		small, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Game: "tag", Seats: 1,
+		small, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Game: "tag", Seats: 1,
 			Labels: map[string]string{host.OpenLabel: "true"}}, "")
 		if err != nil {
 			t.Fatal(err)

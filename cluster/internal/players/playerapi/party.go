@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -82,7 +82,7 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 		return gotParty{}, err
 	}
 	if m.Moved() {
-		return gotParty{}, admin.ErrMoved
+		return gotParty{}, vocab.ErrMoved
 	}
 	in.seat = m.SeatID(in.Entrant.Member.ID)
 	if in.Queue == "" {
@@ -114,7 +114,7 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 		var result *gotParty
 		if id, err := a.addTicket(ctx, in.Queue, in.Match, entrants); err == nil {
 			result = &gotParty{Ticket: id}
-		} else if errors.Is(err, admin.ErrInvalid) {
+		} else if errors.Is(err, vocab.ErrInvalid) {
 			result = &gotParty{Refused: err.Error()}
 		}
 		a.parties.finish(complete, result)

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -58,7 +58,7 @@ func (a *API) Place(r *http.Request, match string, p token.Player) (place Place,
 	p.Match, p.Expiry = match, time.Now().Add(TokenLife)
 	if place.Token, err = a.keys.SignPlayer(p); err != nil {
 		return Place{}, fmt.Errorf("%w: player %.64q: invalid id, or claims that are not JSON of at most 256 bytes",
-			admin.ErrInvalid, p.ID)
+			vocab.ErrInvalid, p.ID)
 	}
 	place.Match, place.Player, place.Code = match, p.ID, rooms.Code(match)
 	return place, nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays"
 	playerid "github.com/overtime-server/overtime/cluster/internal/nodes/identity"
@@ -21,6 +21,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/reports"
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
@@ -68,7 +69,7 @@ type Config struct {
 	Players  *playerid.Registry                        // knows the ids that one player has
 	Queue    func(name string) matchmaker.QueueRules   // the configuration of a queue
 	MaxRooms int                                       // per node; 0: players cannot create rooms
-	Create   func(ctx context.Context, match string, spec admin.MatchSpec, regions []string) error
+	Create   func(ctx context.Context, match string, spec vocab.MatchSpec, regions []string) error
 
 	UnpolledTickets bool // see cluster.Config
 

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
@@ -123,7 +123,7 @@ func (p *polls) has(key string) bool {
 }
 
 // Count adds to the counters of a node that is in a cluster.
-func (a *API) Count(c *admin.ClusterCounters) {
+func (a *API) Count(c *vocab.ClusterCounters) {
 	a.polls.mu.Lock()
 	defer a.polls.mu.Unlock()
 	c.Gauges["ticket_pollers"] = len(a.polls.all)

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 type queueRequest struct {
@@ -184,7 +184,7 @@ func (a *API) ownTicket(ctx context.Context, id, player string) (controller.Tick
 
 func (a *API) checkOwner(t controller.Ticket, player string) error {
 	if _, open := a.cfg.Settings().Queues[t.Queue]; !open || a.member(t, player) < 0 {
-		return admin.ErrTicket
+		return vocab.ErrTicket
 	}
 	return nil
 }
@@ -199,14 +199,14 @@ func (a *API) poll(r *http.Request, q pollRequest, player string) (controller.Ti
 	if t.State == matchmaker.Waiting && !q.accept { // a deploy may have raised the minimum meanwhile
 		// If the ticket cannot be removed, it ends because nobody polls it. A match checks the client itself.
 		err := checkClient(r, a.minClient(t.Game))
-		if err != nil && !errors.Is(a.cfg.Lobby.Remove(ctx, t.ID), admin.ErrAssigned) {
+		if err != nil && !errors.Is(a.cfg.Lobby.Remove(ctx, t.ID), vocab.ErrAssigned) {
 			return t, err
 		}
 	}
 	member, c := t.Members[max(0, a.member(t, player))], a.caller(r)
 	end := a.polls.begin(id, member.ID, c.addr, a.limits.since(c))
 	if end == nil {
-		return t, admin.ErrFull
+		return t, vocab.ErrFull
 	}
 	defer func() { end(ctx.Err() != nil, restOf(r, t)) }()
 	if q.accept {
@@ -263,7 +263,7 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	if banned := a.checkBan(g.ID); banned != nil {
 		return ticket{}, banned
 	}
-	if errors.Is(err, admin.ErrTicket) {
+	if errors.Is(err, vocab.ErrTicket) {
 		err = httpapi.NewProblem(http.StatusNotFound, "no-such-ticket", "the ticket was cancelled, or does not exist")
 	}
 	if err != nil {

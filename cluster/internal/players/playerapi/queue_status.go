@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 type ticket struct {

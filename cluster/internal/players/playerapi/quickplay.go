@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -69,7 +69,7 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 		defer func() { done(match) }()
 		in.Player, in.Visitor, in.Existing = who.id, who.door, !mayStart
 		match, rec, err = a.runningSeat(r.Context(), in)
-		if !mayStart && errors.Is(err, admin.ErrFull) {
+		if !mayStart && errors.Is(err, vocab.ErrFull) {
 			err = a.limits.tooManyMatches()
 		}
 		return match, rec, err
@@ -83,7 +83,7 @@ func (a *API) runningSeat(ctx context.Context, in controller.SeatRequest) (
 		if match, err = a.findSeat(ctx, in); err != nil {
 			return match, rec, err
 		}
-		if rec, err = a.router.Running(ctx, match); !errors.Is(err, admin.ErrNotFound) || time.Now().After(end) {
+		if rec, err = a.router.Running(ctx, match); !errors.Is(err, vocab.ErrNotFound) || time.Now().After(end) {
 			return match, rec, err
 		}
 		select {

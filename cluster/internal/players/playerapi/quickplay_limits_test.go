@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
@@ -14,7 +15,7 @@ import (
 func TestGuessesAreLimited(t *testing.T) {
 	simtest.Loopback(t, func(t *testing.T) {
 		n := nodetest.Start(t, nil)
-		created, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), admin.MatchSpec{Game: "tag"}, "")
+		created, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Game: "tag"}, "")
 		if err != nil {
 			t.Fatal(err)
 		}

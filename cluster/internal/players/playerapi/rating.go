@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -125,7 +125,7 @@ func (a *API) findRating(ctx context.Context, match, player string) (ratingChang
 	switch {
 	case err != nil:
 		return ratingChange{}, err
-	case errors.Is(unknown, admin.ErrNotFound) && len(changes) == 0:
+	case errors.Is(unknown, vocab.ErrNotFound) && len(changes) == 0:
 		return ratingChange{}, unknown
 	case unknown == nil && stage.Queue == "" && len(changes) == 0:
 		changes, stage.Open = []store.RatingChange{{Reason: store.UnratedQueue}}, false

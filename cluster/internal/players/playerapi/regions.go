@@ -14,9 +14,9 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 

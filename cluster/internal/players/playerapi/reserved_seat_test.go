@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
@@ -17,7 +17,7 @@ func TestLastSeatIsGivenOnce(t *testing.T) {
 		t.Run(calls[0]+" then "+calls[1], func(t *testing.T) {
 			simtest.Loopback(t, func(t *testing.T) {
 				n := nodetest.Start(t, nil)
-				spec := admin.MatchSpec{Game: "tag", Seats: 1, Labels: map[string]string{host.OpenLabel: "true"}}
+				spec := vocab.MatchSpec{Game: "tag", Seats: 1, Labels: map[string]string{host.OpenLabel: "true"}}
 				small, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), spec, "")
 				if err != nil {
 					t.Fatal(err)

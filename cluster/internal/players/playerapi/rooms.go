@@ -8,10 +8,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
@@ -114,11 +114,11 @@ func (a *API) freeRooms() int {
 	return free
 }
 
-func roomSpec(def game.Def, in roomRequest) (spec admin.MatchSpec, err error) {
+func roomSpec(def game.Def, in roomRequest) (spec vocab.MatchSpec, err error) {
 	if most := def.WithDefaults().Seats; in.Seats < 0 || in.Seats > most {
 		return spec, httpapi.Invalid("seats must be 1 to %d", most)
 	}
-	spec = admin.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{roomLabel: "private"}}
+	spec = vocab.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{roomLabel: "private"}}
 	if in.Public {
 		spec.Labels[roomLabel] = "public"
 	}
@@ -177,10 +177,10 @@ func (a *API) findRoom(r *http.Request, text string) (string, error) {
 		refund()
 		return rec.Match, nil
 	}
-	if errors.Is(err, admin.ErrNotFound) { // Find knows whether this node is cut off or has just started
+	if errors.Is(err, vocab.ErrNotFound) { // Find knows whether this node is cut off or has just started
 		_, err = a.router.Find(r.Context(), rooms.Prefix(code))
 	}
-	if errors.Is(err, admin.ErrUnreachable) {
+	if errors.Is(err, vocab.ErrUnreachable) {
 		return "", peers.Unavailable("rooms cannot be looked up right now")
 	}
 	return "", httpapi.NewProblem(http.StatusNotFound, "not-found", "no room has this code")

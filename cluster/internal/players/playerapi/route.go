@@ -8,9 +8,9 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/netcode"
@@ -75,7 +75,7 @@ func (a *API) playURL(r *http.Request) (string, error) { return a.playersURL(a.p
 func (a *API) Route(ctx context.Context, match string, epoch uint32) (netcode.Route, error) {
 	node, err := a.router.Route(ctx, match, epoch)
 	switch {
-	case errors.Is(err, admin.ErrNotFound):
+	case errors.Is(err, vocab.ErrNotFound):
 		return netcode.Route{}, netcode.ErrUnknownMatch
 	case lockout.Of(err) == lockout.WorldFailed:
 		return netcode.Route{}, netcode.ErrFailed

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -37,7 +37,7 @@ func lineKey(match string) string {
 
 // forOneMatch marks the errors after which a player waits for a seat in this match, without holding up anybody else.
 func forOneMatch(err error) error {
-	if errors.Is(err, admin.ErrFull) || errors.Is(err, peers.ErrWorldLine) {
+	if errors.Is(err, vocab.ErrFull) || errors.Is(err, peers.ErrWorldLine) {
 		return nodeFull{err}
 	}
 	return err
@@ -46,7 +46,7 @@ func forOneMatch(err error) error {
 // throughOutage is for the error of somebody who is in a world's line. While the world moves or fails over, they
 // wait on. Otherwise all would be sent away to retry, and the seat would go to whoever is back first.
 func throughOutage(err error) error {
-	away := errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrMoved) ||
+	away := errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, vocab.ErrMoved) ||
 		errors.Is(err, context.DeadlineExceeded)
 	if away && lockout.Of(err) == lockout.Unavailable && !outcomeOf(err).Refused() {
 		return nodeFull{err}
@@ -56,7 +56,7 @@ func throughOutage(err error) error {
 
 // offerLine adds the cause peers.ErrWorldLine to the refusal of a full world that has a line.
 func offerLine(m *host.Match, err error) error {
-	full := errors.Is(err, admin.ErrMatchFull) || errors.Is(err, game.ErrWorldFull)
+	full := errors.Is(err, vocab.ErrMatchFull) || errors.Is(err, game.ErrWorldFull)
 	if full && m.Config().World && m.Config().Game.WorldLine {
 		return peers.Because(err, peers.ErrWorldLine)
 	}

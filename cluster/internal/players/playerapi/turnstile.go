@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 )
 
@@ -68,7 +68,7 @@ func (a *API) Shed() uint64 { return a.limits.turnstile.shed.Load() }
 type shedError struct{}
 
 func (shedError) Error() string { return "the server is too busy: try again in a moment" }
-func (shedError) Unwrap() error { return admin.ErrFull }
+func (shedError) Unwrap() error { return vocab.ErrFull }
 
 // yielding puts a call behind the turnstile if shedAfter has it, or if its player is in line.
 func (a *API) yielding(id string, next http.HandlerFunc) http.HandlerFunc {

@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -159,7 +159,7 @@ func isCrowded(err error) bool {
 	if p, ok := errors.AsType[*httpapi.Problem](err); ok {
 		return p.Kind == "full" || p.Kind == "busy"
 	}
-	return errors.Is(err, admin.ErrFull) || errors.Is(err, admin.ErrBusy)
+	return errors.Is(err, vocab.ErrFull) || errors.Is(err, vocab.ErrBusy)
 }
 
 // isFarBack reports whether a request is a poll from the back of the line, under the id that has the position. The

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -76,12 +76,12 @@ func admitSpectator(ctx context.Context, m *host.Match, in askAdmit) (got gotAdm
 	got = gotAdmit{Game: i.Game, MinClient: cfg.Game.MinClient, Name: cfg.Name, KeepsWatch: m.KeepsWatch()}
 	got.Watchable, got.Seated = cfg.Game.Watchable, assigned || i.Seated(id)
 	switch err = m.Admits(in.Player); {
-	case err != nil && !errors.Is(err, admin.ErrLocked) && !errors.Is(err, admin.ErrMatchFull):
+	case err != nil && !errors.Is(err, vocab.ErrLocked) && !errors.Is(err, vocab.ErrMatchFull):
 		return got, err
 	case !got.Watchable || got.Seated:
 		return got, nil
 	case !i.RoomToWatch() && !slices.Contains(i.Present, id):
-		return got, admin.ErrMatchFull
+		return got, vocab.ErrMatchFull
 	}
 	return got, m.AskDoor(ctx, id, in.Visitor)
 }

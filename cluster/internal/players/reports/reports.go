@@ -62,7 +62,7 @@ var (
 )
 
 // Add takes a request that has passed Check. It does nothing if the reporter has already reported that player in that
-// match. Errors are an *httpapi.Problem, or wrap admin.ErrUnreachable.
+// match. Errors are an *httpapi.Problem, or wrap vocab.ErrUnreachable.
 func (s *Service) Add(ctx context.Context, reporter string, in Request) error {
 	r, err := s.compose(ctx, reporter, in)
 	if err != nil {

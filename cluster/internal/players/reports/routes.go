@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replays"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/diagnose"
@@ -25,14 +26,14 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("listReports", "GET /v1/reports", http.StatusOK,
 			"List the reports that players have made of each other, newest first", s.list),
 		admin.Op("getReport", "GET /v1/reports/{id}", http.StatusOK,
-			"Get a report with the diagnostics of both players", s.get).Fails(errNoReport, admin.ErrUnreachable),
+			"Get a report with the diagnostics of both players", s.get).Fails(errNoReport, vocab.ErrUnreachable),
 		admin.Op("reviewReport", "POST /v1/reports/{id}/review", http.StatusOK,
 			"Sign a link to the replay of a report, which shows the reported player's screen", s.review).
-			Fails(errNoReport, replays.ErrNoReplay, admin.ErrUnreachable),
+			Fails(errNoReport, replays.ErrNoReplay, vocab.ErrUnreachable),
 		admin.Op("closeReport", "POST /v1/reports/{id}/close", http.StatusOK,
-			"Mark a report as dealt with", s.close).Fails(errNoReport, admin.ErrUnreachable),
+			"Mark a report as dealt with", s.close).Fails(errNoReport, vocab.ErrUnreachable),
 		admin.Op("reopenReport", "DELETE /v1/reports/{id}/close", http.StatusOK,
-			"Open a closed report again", s.reopen).Fails(errNoReport, admin.ErrUnreachable),
+			"Open a closed report again", s.reopen).Fails(errNoReport, vocab.ErrUnreachable),
 	}
 }
 
@@ -145,7 +146,7 @@ func (s *Service) change(c *admin.Call, in getIn, closed int64) (Report, error) 
 	}
 	r, err := s.get(c, in)
 	if err == nil && r.Closed.IsZero() != (closed == 0) {
-		return Report{}, admin.ErrUnreachable
+		return Report{}, vocab.ErrUnreachable
 	}
 	return r, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
@@ -46,7 +47,7 @@ func problemOf(err error) error {
 
 func (s *Service) historyRoutes() []admin.Route {
 	const ok = http.StatusOK
-	fails := []error{admin.ErrNotFound, admin.ErrUnreachable, errUnloadable(history.ErrNewer)}
+	fails := []error{vocab.ErrNotFound, vocab.ErrUnreachable, errUnloadable(history.ErrNewer)}
 	return []admin.Route{
 		admin.Op("listWorldHistory", "GET /v1/worlds/{id}/history", ok,
 			"List the earlier states of a world, newest first", s.history).Fails(fails...),
@@ -57,7 +58,7 @@ func (s *Service) historyRoutes() []admin.Route {
 			Fails(fails...).Fails(errNoEntry),
 		admin.Op("importWorld", "POST /v1/worlds/import", ok,
 			"Create or replace a world from an export; players' saves are not restored", s.importWorld).
-			Fails(fails...).Fails(errExists, admin.ErrFull).Large(),
+			Fails(fails...).Fails(errExists, vocab.ErrFull).Large(),
 	}
 }
 
@@ -175,7 +176,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	if err := spec.Check(); err != nil {
 		return out, err
 	}
-	add := func(ctx context.Context, id string, spec admin.MatchSpec) error {
+	add := func(ctx context.Context, id string, spec vocab.MatchSpec) error {
 		created, err := s.cfg.Durable.ImportWorld(ctx, id, spec, to)
 		if created {
 			out = restoredWorld{ID: id, Note: savesNote}

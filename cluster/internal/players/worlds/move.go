@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 )
@@ -13,7 +14,7 @@ import (
 func (s *Service) moveRoute() admin.Route {
 	return admin.Op("moveWorld", "POST /v1/worlds/{id}/move", http.StatusNoContent,
 		"Give a world another region; if it runs, it continues there with its players", s.move).
-		Fails(admin.ErrNotFound, admin.ErrRegion, admin.ErrUnreachable).At(s.owner).Slow()
+		Fails(vocab.ErrNotFound, vocab.ErrRegion, vocab.ErrUnreachable).At(s.owner).Slow()
 }
 
 type worldMove struct {
@@ -35,14 +36,14 @@ func (s *Service) hasRegion(region string) bool {
 func (s *Service) move(c *admin.Call, in moveIn) (out admin.Nothing, err error) {
 	region := in.Body.Region
 	if !s.hasRegion(region) {
-		return out, fmt.Errorf("%w: %q", admin.ErrRegion, region)
+		return out, fmt.Errorf("%w: %q", vocab.ErrRegion, region)
 	}
 	if err = s.cfg.Durable.SetRegion(c, in.ID, region); err != nil {
 		return out, err
 	}
 	m, here := s.cfg.Host.Get(in.ID), region == s.cfg.Peers.Meta().Region
 	if rec, live := s.cfg.Router.Live(c, in.ID); m == nil && live && rec.Owner != s.cfg.Peers.ID() {
-		return out, admin.ErrMoved // it has woken or failed over meanwhile, so the API asks that node
+		return out, vocab.ErrMoved // it has woken or failed over meanwhile, so the API asks that node
 	}
 	if m != nil && !here {
 		m.Leave(host.Relocated)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game"
@@ -28,7 +28,7 @@ func (s *Service) handleSerial(_ context.Context, _ string, match string) (uint3
 	if i := m.Info(); i.Outcome == 0 {
 		return i.Serial, nil
 	}
-	return 0, admin.ErrMoved
+	return 0, vocab.ErrMoved
 }
 
 type offerRequest struct {
@@ -50,7 +50,7 @@ type offerResponse struct {
 func (s *Service) handleOffer(ctx context.Context, _ string, in offerRequest) (out offerResponse, err error) {
 	x, err := loop.ParseTransfer(in.Transfer)
 	if err != nil {
-		return out, fmt.Errorf("%w: %w", admin.ErrInvalid, err)
+		return out, fmt.Errorf("%w: %w", vocab.ErrInvalid, err)
 	}
 	m, err := s.cfg.Host.Find(in.Match)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game/loop"
@@ -22,7 +23,7 @@ func (s *Service) releaseRoute() admin.Route {
 	release := func(c *admin.Call, in releaseIn) (releasedSaves, error) { return s.release(c, in) }
 	return admin.Op("releaseWorldSaves", "POST /v1/worlds/{id}/release-saves", http.StatusOK,
 		"Remove the players from a world that cannot be loaded, and give them their saves", release).
-		Fails(admin.ErrNotFound, admin.ErrGame, admin.ErrUnreachable, admin.ErrBusy, errRuns,
+		Fails(vocab.ErrNotFound, vocab.ErrGame, vocab.ErrUnreachable, vocab.ErrBusy, errRuns,
 			errUnloadable(matchfile.ErrRecords))
 }
 
@@ -72,8 +73,8 @@ func (s *Service) release(c context.Context, in releaseIn) (releasedSaves, error
 }
 
 // shown returns a stored world as lists show it.
-func (s *Service) shown(ctx context.Context, m admin.Match) admin.Match {
-	list := []admin.Match{m}
+func (s *Service) shown(ctx context.Context, m vocab.Match) vocab.Match {
+	list := []vocab.Match{m}
 	s.cfg.Host.ShowStopped(ctx, list)
 	return list[0]
 }

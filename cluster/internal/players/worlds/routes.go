@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable"
 	"github.com/overtime-server/overtime/game"
@@ -33,20 +34,20 @@ func (s *Service) Routes() []admin.Route {
 		return nil
 	}
 	const ok = http.StatusOK
-	missing, owner := []error{admin.ErrNotFound, admin.ErrUnreachable}, s.owner
+	missing, owner := []error{vocab.ErrNotFound, vocab.ErrUnreachable}, s.owner
 	return append([]admin.Route{
 		admin.Op("listWorlds", "GET /v1/worlds", ok, "List the worlds, sorted by id, without waking them", s.list).
-			Fails(admin.ErrGame, admin.ErrUnreachable),
+			Fails(vocab.ErrGame, vocab.ErrUnreachable),
 		admin.Op("getWorld", "GET /v1/worlds/{id}", ok, "Get a world as it was last stored, without waking it", s.get).
 			Fails(missing...),
 		admin.Op("exportWorld", "GET /v1/worlds/{id}/export", ok, "Get the last stored state of a world", s.export).
 			Fails(missing...),
 		admin.Op("resetWorld", "POST /v1/worlds/{id}/reset", http.StatusCreated,
-			"End a world, and create a new one with its name", s.reset).Fails(admin.ErrNotFound,
-			admin.ErrBusy).At(owner).Slow(),
+			"End a world, and create a new one with its name", s.reset).Fails(vocab.ErrNotFound,
+			vocab.ErrBusy).At(owner).Slow(),
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
 			"End a world, and delete its state and history", s.delete).
-			Fails(admin.ErrNotFound, admin.ErrBusy).At(owner).Slow(),
+			Fails(vocab.ErrNotFound, vocab.ErrBusy).At(owner).Slow(),
 		s.releaseRoute(), s.moveRoute(),
 	}, s.historyRoutes()...)
 }
@@ -54,7 +55,7 @@ func (s *Service) Routes() []admin.Route {
 // owner is Router.Owner without waking the world: any node can delete one that does not run.
 func (s *Service) owner(ctx context.Context, id string) (string, error) {
 	if !names.IsWorld(id) {
-		return "", admin.ErrNotFound
+		return "", vocab.ErrNotFound
 	}
 	if rec, live := s.cfg.Router.Live(ctx, id); live && rec.Owner != s.cfg.Peers.ID() {
 		return rec.Owner, nil
@@ -74,12 +75,12 @@ type listWorldsIn struct {
 }
 
 type worldList struct {
-	Worlds []admin.Match `json:"worlds"`
+	Worlds []vocab.Match `json:"worlds"`
 	Next   string        `json:"next,omitempty" doc:"cursor of the next page: pass it as after"`
 }
 
 func (s *Service) list(c *admin.Call, in listWorldsIn) (worldList, error) {
-	out, limit, name := worldList{Worlds: []admin.Match{}}, cmp.Or(in.Limit, 100), ""
+	out, limit, name := worldList{Worlds: []vocab.Match{}}, cmp.Or(in.Limit, 100), ""
 	if in.Name != "" {
 		def, err := s.cfg.Host.Games().Find(in.Game)
 		if err != nil {
@@ -105,7 +106,7 @@ func (s *Service) list(c *admin.Call, in listWorldsIn) (worldList, error) {
 
 // World is what the admin API shows of a stored world.
 type World struct {
-	Match   admin.Match `json:"match"`
+	Match   vocab.Match `json:"match"`
 	Stored  time.Time   `json:"stored" doc:"when this state was stored"`
 	Bytes   int         `json:"bytes" doc:"size of the state"`
 	Problem string      `json:"problem,omitempty" doc:"why this version of the game cannot load the state"`
@@ -155,7 +156,7 @@ func (s *Service) delete(c *admin.Call, in worldPath) (admin.Nothing, error) {
 	defer cancel()
 	_ = retry(ctx, notGone, func() error { // its state is removed just after its end, or when the database is back
 		_, err := s.cfg.Durable.ReadWorld(ctx, in.ID)
-		return cmp.Or(err, admin.ErrBusy)
+		return cmp.Or(err, vocab.ErrBusy)
 	})
 	return admin.Nothing{}, nil
 }
@@ -172,7 +173,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 	spec, region := old.Spec, cmp.Or(old.Match.Region, old.Spec.Region) // it may have been moved
 	var def game.Def
 	if def, err = s.cfg.Host.Games().Find(old.Match.Game); err == nil {
-		var named admin.MatchSpec
+		var named vocab.MatchSpec
 		named, err = Spec(def, old.Match.Name)
 		spec.Game, spec.Name, spec.Settings = named.Game, named.Name, named.Settings
 	}
@@ -188,12 +189,12 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 		// It takes the place of the old one, so the limit does not apply.
 		rec, err := s.enter(ctx, def, spec, unlimited, math.MaxInt, s.cfg.Durable.AddWorld, region)
 		if out.ID = rec.Match; err == nil && out.ID == in.ID {
-			return admin.ErrBusy
+			return vocab.ErrBusy
 		}
 		return err
 	})
-	if errors.Is(err, admin.ErrMoved) { // which would make the API repeat the request
-		err = admin.ErrUnreachable
+	if errors.Is(err, vocab.ErrMoved) { // which would make the API repeat the request
+		err = vocab.ErrUnreachable
 	}
 	if err != nil {
 		return out, fmt.Errorf("the world was deleted, but its successor was not created: %w", err)

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -118,7 +118,7 @@ func retry(ctx context.Context, passes func(error) bool, f func() error) (err er
 	return err
 }
 
-func gone(err error) bool    { return errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) }
+func gone(err error) bool    { return errors.Is(err, vocab.ErrNotFound) || errors.Is(err, vocab.ErrOver) }
 func notGone(err error) bool { return !gone(err) }
 
 // transient reports whether finding a match may succeed in a moment.
@@ -126,8 +126,8 @@ func transient(err error) bool {
 	if lockout.Of(err) == lockout.WorldFailed {
 		return false
 	}
-	return gone(err) || errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrBusy) ||
-		errors.Is(err, admin.ErrDraining)
+	return gone(err) || errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, vocab.ErrBusy) ||
+		errors.Is(err, vocab.ErrDraining)
 }
 
 func refusal(why error) error { return fmt.Errorf("%w: %w", game.ErrCallRefused, why) }
@@ -154,7 +154,7 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	go func() { stored <- s.storeSaves(storing, m, x, tick) }() // ends with storing
 	target := loop.Target{Game: def.Name, Key: rand.Text()}
 	if x.To.Name == "" {
-		target.Match, err = s.createAnonymous(ctx, admin.MatchSpec{Game: def.Name, Settings: x.To.Settings})
+		target.Match, err = s.createAnonymous(ctx, vocab.MatchSpec{Game: def.Name, Settings: x.To.Settings})
 	} else {
 		target.Match, target.Serial, err = s.findNamed(ctx, def, x.To)
 	}
@@ -203,7 +203,7 @@ func (s *Service) permit(bool) (func(string), error) {
 	return func(string) {}, nil
 }
 
-func (s *Service) createAnonymous(ctx context.Context, spec admin.MatchSpec) (match string, err error) {
+func (s *Service) createAnonymous(ctx context.Context, spec vocab.MatchSpec) (match string, err error) {
 	if _, err = s.permit(true); err != nil {
 		return "", err
 	}
@@ -247,12 +247,12 @@ func (s *Service) offer(ctx context.Context, m *host.Match, x *loop.Transfer, fi
 	var got offerResponse
 	err := s.insist(ctx, in.Match, func(ctx context.Context, owner string) (err error) {
 		got, err = peers.Call(ctx, s.cfg.Peers, owner, offerMethod, in)
-		first = first && (gone(err) || errors.Is(err, admin.ErrBusy))
+		first = first && (gone(err) || errors.Is(err, vocab.ErrBusy))
 		return err
 	})
 	switch {
 	case err != nil && first:
-		return nil, refusal(admin.ErrOver)
+		return nil, refusal(vocab.ErrOver)
 	case err != nil:
 		return nil, fmt.Errorf("%w: the receiver has ended without an answer", game.ErrCallUnknown)
 	case got.Door:

@@ -16,10 +16,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -96,9 +96,9 @@ func (s *Service) Count() (count, limit int) {
 // Is reports whether an id is that of a world.
 func Is(match string) bool { return names.IsWorld(match) }
 
-// Spec returns the spec of a game's match with a name, as Def.Named makes it. Errors wrap admin.ErrInvalid, unless they
+// Spec returns the spec of a game's match with a name, as Def.Named makes it. Errors wrap vocab.ErrInvalid, unless they
 // are the game's fault.
-func Spec(def game.Def, name string) (spec admin.MatchSpec, err error) {
+func Spec(def game.Def, name string) (spec vocab.MatchSpec, err error) {
 	if def.Named == nil {
 		return spec, invalid{fmt.Errorf("game %s has no named matches (it has no Def.Named)", def.Name)}
 	}
@@ -110,7 +110,7 @@ func Spec(def game.Def, name string) (spec admin.MatchSpec, err error) {
 			err = fmt.Errorf("game %s: Def.Named panicked: %v", def.Name, p)
 		}
 	}()
-	spec = admin.MatchSpec{Game: def.Name, Name: name}
+	spec = vocab.MatchSpec{Game: def.Name, Name: name}
 	switch settings, err := def.Named(name); {
 	case err != nil:
 		return spec, invalid{err}
@@ -123,10 +123,10 @@ func Spec(def game.Def, name string) (spec admin.MatchSpec, err error) {
 	return spec, nil
 }
 
-// invalid is an admin.ErrInvalid that has only the text of its cause.
+// invalid is an vocab.ErrInvalid that has only the text of its cause.
 type invalid struct{ error }
 
-func (invalid) Unwrap() error { return admin.ErrInvalid }
+func (invalid) Unwrap() error { return vocab.ErrInvalid }
 
 // A Permit decides whether a match may be created, or else woken. done is called with its id, or with "" if that has
 // failed.
@@ -155,7 +155,7 @@ func (s *Service) Free() int {
 // Enter returns the record of the one match with the name of a spec, which has come from Spec. If permit allows that,
 // it wakes the match if it sleeps, and creates it if there is none: in the first of some regions that has room, or as a
 // world of the first one. Errors are those of permit, an *httpapi.Problem for a limit, and those of creating a match.
-func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
+func (s *Service) Enter(ctx context.Context, def game.Def, spec vocab.MatchSpec, permit Permit,
 	regions []string) (directory.Record, error) {
 	checked := func(creates bool) (func(string), error) {
 		if err := names.CheckNew(spec.Name); creates && err != nil {
@@ -170,7 +170,7 @@ func (s *Service) Enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 var ErrMissing = httpapi.NewProblem(http.StatusNotFound, "not-found", loop.MissingText)
 
 // EnterExisting is Enter, but fails with ErrMissing instead of creating a match.
-func (s *Service) EnterExisting(ctx context.Context, def game.Def, spec admin.MatchSpec,
+func (s *Service) EnterExisting(ctx context.Context, def game.Def, spec vocab.MatchSpec,
 	permit Permit) (directory.Record, error) {
 	return s.enter(ctx, def, spec, permit, 0, nil)
 }
@@ -193,14 +193,14 @@ func (s *Service) Running(match string) (directory.Record, bool) {
 }
 
 // An adder stores a new world; see durable.Service.AddWorld. With nil, no match is created.
-type adder func(ctx context.Context, id string, spec admin.MatchSpec) error
+type adder func(ctx context.Context, id string, spec vocab.MatchSpec) error
 
-func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec, permit Permit,
+func (s *Service) enter(ctx context.Context, def game.Def, spec vocab.MatchSpec, permit Permit,
 	maxWorlds int, add adder, regions ...string) (directory.Record, error) {
 	for prefix := names.Prefix(def, spec.Name); ; {
 		sleeps := s.cfg.Router.Sleeps(ctx, prefix)
 		if !sleeps {
-			if rec, err := s.cfg.Router.Named(ctx, prefix, false); !errors.Is(err, admin.ErrNotFound) {
+			if rec, err := s.cfg.Router.Named(ctx, prefix, false); !errors.Is(err, vocab.ErrNotFound) {
 				return rec, err
 			}
 		}
@@ -237,7 +237,7 @@ func (s *Service) enter(ctx context.Context, def game.Def, spec admin.MatchSpec,
 // search asks all nodes for a match of which this one may not have heard yet.
 func (s *Service) search(ctx context.Context, prefix string) (directory.Record, error) {
 	rec, err := s.cfg.Router.Named(ctx, prefix, true)
-	if errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, vocab.ErrNotFound) {
 		err = ErrMissing
 	}
 	return rec, err
@@ -253,7 +253,7 @@ func (s *Service) wake(ctx context.Context, prefix string, permit Permit) (direc
 	return rec, err
 }
 
-func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec admin.MatchSpec,
+func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec vocab.MatchSpec,
 	permit Permit, maxWorlds int, add adder, regions []string) (rec directory.Record, err error) {
 	if def.Worlds {
 		if count, err := s.cfg.Durable.CountWorlds(ctx); err != nil {
@@ -270,13 +270,13 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 	defer func() { done(rec.Match) }()
 	if def.Worlds {
 		// A single node that has joined the cluster may still be moving the world into the store.
-		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, admin.ErrNotFound) {
+		if rec, err = s.cfg.Router.Named(ctx, prefix, true); !errors.Is(err, vocab.ErrNotFound) {
 			return rec, err
 		}
 		if len(regions) > 0 {
 			spec.Region = regions[0]
 		} else if spec.Region != "" && !s.hasRegion(spec.Region) {
-			return rec, fmt.Errorf("%w: %q", admin.ErrRegion, spec.Region)
+			return rec, fmt.Errorf("%w: %q", vocab.ErrRegion, spec.Region)
 		}
 		if err = add(ctx, names.NewID(prefix), spec); err != nil {
 			return rec, err
@@ -293,14 +293,14 @@ func (s *Service) create(ctx context.Context, def game.Def, prefix string, spec 
 
 // Create is Enter for the admin API, whose spec may have more than a name. Def.Named still checks the name, but
 // names.CheckNew does not.
-func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Created, error) {
+func (s *Service) Create(ctx context.Context, spec vocab.MatchSpec) (vocab.Created, error) {
 	def, err := s.cfg.Host.Games().Find(spec.Game)
 	if err != nil {
-		return admin.Created{}, err
+		return vocab.Created{}, err
 	}
 	named, err := Spec(def, spec.Name)
 	if err != nil {
-		return admin.Created{}, err
+		return vocab.Created{}, err
 	}
 	if spec.Game, spec.Name = named.Game, named.Name; len(spec.Settings) == 0 {
 		spec.Settings = named.Settings
@@ -319,5 +319,5 @@ func (s *Service) Create(ctx context.Context, spec admin.MatchSpec) (admin.Creat
 	} else {
 		err = s.cfg.Lobby.InTurn(ctx, wanted, enter)
 	}
-	return admin.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
+	return vocab.Created{ID: rec.Match, URL: s.cfg.Peers.URL(rec.Owner)}, err
 }

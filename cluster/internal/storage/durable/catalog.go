@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -22,7 +22,7 @@ import (
 func first[T any](stores []storage.Store, ask func(storage.Store) (T, error)) (x T, err error) {
 	for _, store := range stores {
 		x, err = ask(store)
-		if !errors.Is(err, admin.ErrNotFound) {
+		if !errors.Is(err, vocab.ErrNotFound) {
 			break
 		}
 	}
@@ -32,7 +32,7 @@ func first[T any](stores []storage.Store, ask func(storage.Store) (T, error)) (x
 // gather returns the matches that the stores in a scope list, each once and in the order of their ids. After an error
 // it has those of the other stores.
 func (s *Service) gather(scope host.Scope,
-	list func(storage.Store) ([]admin.Match, error)) (all []admin.Match, err error) {
+	list func(storage.Store) ([]vocab.Match, error)) (all []vocab.Match, err error) {
 	stores := s.stores
 	if scope == host.ThisNode {
 		stores = []storage.Store{s.folder}
@@ -41,8 +41,8 @@ func (s *Service) gather(scope host.Scope,
 		part, failed := list(store)
 		all, err = append(all, part...), cmp.Or(err, failed)
 	}
-	slices.SortStableFunc(all, func(a, b admin.Match) int { return strings.Compare(a.ID, b.ID) })
-	return slices.CompactFunc(all, func(a, b admin.Match) bool { return a.ID == b.ID }), err
+	slices.SortStableFunc(all, func(a, b vocab.Match) int { return strings.Compare(a.ID, b.ID) })
+	return slices.CompactFunc(all, func(a, b vocab.Match) bool { return a.ID == b.ID }), err
 }
 
 // Holds implements routing.Disk.
@@ -69,18 +69,18 @@ func (s *Service) Wake(ctx context.Context, key string) (directory.Record, error
 }
 
 // Sleeping implements host.Disk.
-func (s *Service) Sleeping(ctx context.Context, scope host.Scope, q admin.MatchQuery) ([]admin.Match, error) {
+func (s *Service) Sleeping(ctx context.Context, scope host.Scope, q vocab.MatchQuery) ([]vocab.Match, error) {
 	return s.list(ctx, scope, storage.Query{MatchQuery: q})
 }
 
-func (s *Service) list(ctx context.Context, scope host.Scope, q storage.Query) ([]admin.Match, error) {
-	all, err := s.gather(scope, func(store storage.Store) ([]admin.Match, error) { return store.List(ctx, q) })
+func (s *Service) list(ctx context.Context, scope host.Scope, q storage.Query) ([]vocab.Match, error) {
+	all, err := s.gather(scope, func(store storage.Store) ([]vocab.Match, error) { return store.List(ctx, q) })
 	return all[:min(len(all), q.Limit)], err
 }
 
 // Seated implements host.Disk.
-func (s *Service) Seated(ctx context.Context, scope host.Scope, ids []string) ([]admin.Match, error) {
-	return s.gather(scope, func(store storage.Store) ([]admin.Match, error) { return store.Seated(ctx, ids) })
+func (s *Service) Seated(ctx context.Context, scope host.Scope, ids []string) ([]vocab.Match, error) {
+	return s.gather(scope, func(store storage.Store) ([]vocab.Match, error) { return store.Seated(ctx, ids) })
 }
 
 // Waiting implements host.Disk.
@@ -92,7 +92,7 @@ func (s *Service) Delete(ctx context.Context, id string) bool {
 }
 
 // AddWorld creates a world, unless there is one of its name. Calls for one name must not overlap on a node.
-func (s *Service) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
+func (s *Service) AddWorld(ctx context.Context, id string, spec vocab.MatchSpec) error {
 	return s.worlds.AddWorld(ctx, id, spec)
 }
 
@@ -119,15 +119,15 @@ func (s *Service) CountWorlds(ctx context.Context) (count int, err error) {
 
 // Worlds returns up to limit worlds whose ids come after one, in order. game may be "". Those that run may be shown as
 // they were last stored.
-func (s *Service) Worlds(ctx context.Context, game, after string, limit int) ([]admin.Match, error) {
-	q := admin.MatchQuery{Game: game, After: after, Limit: limit}
+func (s *Service) Worlds(ctx context.Context, game, after string, limit int) ([]vocab.Match, error) {
+	q := vocab.MatchQuery{Game: game, After: after, Limit: limit}
 	return s.list(ctx, host.Anywhere, storage.Query{MatchQuery: q, Worlds: true})
 }
 
 // Snapshot is the last stored state of a world.
 type Snapshot struct {
-	Match   admin.Match
-	Spec    admin.MatchSpec
+	Match   vocab.Match
+	Spec    vocab.MatchSpec
 	Time    time.Time
 	File    []byte // a match file for the data folder of a single node; nil if the world has never run
 	Saved   []byte // game.Match.Save; nil with a Problem
@@ -139,7 +139,7 @@ func isWorld(id string) bool { return names.IsWorld(id) && token.ValidID(id) }
 // ReadWorld returns the last stored state of a world.
 func (s *Service) ReadWorld(ctx context.Context, id string) (Snapshot, error) {
 	if !isWorld(id) {
-		return Snapshot{}, admin.ErrNotFound
+		return Snapshot{}, vocab.ErrNotFound
 	}
 	x, err := first(s.stores, func(store storage.Store) (storage.Stored, error) { return store.Read(ctx, id) })
 	if err != nil {

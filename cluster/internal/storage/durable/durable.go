@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
@@ -109,7 +109,7 @@ func (s *Service) hasRow(ctx context.Context, id string) (bool, error) {
 		return false, nil
 	}
 	_, err := s.rows.Find(ctx, id)
-	if errors.Is(err, admin.ErrNotFound) {
+	if errors.Is(err, vocab.ErrNotFound) {
 		return false, nil
 	}
 	return err == nil, err
@@ -165,7 +165,7 @@ func (s *Service) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Matc
 }
 
 // Tally adds the matches that do not run to the counters of host.Tally.
-func (s *Service) Tally(k *admin.Counters) {
+func (s *Service) Tally(k *vocab.Counters) {
 	k.FoldersAway = s.inquiry.FoldersAway()
 	for _, store := range s.stores {
 		store.Tally(k)

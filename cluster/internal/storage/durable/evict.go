@@ -3,7 +3,7 @@ package durable
 import (
 	"context"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 	"github.com/overtime-server/overtime/game"
@@ -16,7 +16,7 @@ import (
 func (s *Service) Evict(ctx context.Context, id string, def game.Def,
 	dropTicks bool) (owed *loop.Info, err error) {
 	if !isWorld(id) {
-		return nil, admin.ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	err = s.worlds.Rewrite(ctx, id, func(x storage.Stored, _ bool) (*matchfile.File, error) {
 		f := x.File

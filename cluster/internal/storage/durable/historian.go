@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 )
@@ -142,10 +142,10 @@ func (h *historian) look(id string) time.Duration {
 	default:
 		err = h.add(id)
 	}
-	if err != nil && !errors.Is(err, admin.ErrNotFound) && h.life.Err() == nil {
+	if err != nil && !errors.Is(err, vocab.ErrNotFound) && h.life.Err() == nil {
 		h.node.Log.Warn("cannot update the history of a world", "match", id, "err", err)
 	}
-	if errors.Is(err, admin.ErrUnreachable) {
+	if errors.Is(err, vocab.ErrUnreachable) {
 		return historyAgain
 	}
 	return history.Interval

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 )
@@ -21,7 +21,7 @@ type slowStore struct {
 func (s *slowStore) Read(context.Context, string) (storage.Stored, error) {
 	s.reads.Add(1)
 	time.Sleep(time.Second)
-	return storage.Stored{}, admin.ErrNotFound
+	return storage.Stored{}, vocab.ErrNotFound
 }
 
 func TestHistorianBoundsItsWork(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -157,7 +157,7 @@ func putBackAndUndo(r *rig) {
 type uncertainStore struct{ storage.Store }
 
 func (s uncertainStore) Rewrite(ctx context.Context, id string, change storage.Change) error {
-	return errors.Join(s.Store.Rewrite(ctx, id, change), admin.ErrUnreachable)
+	return errors.Join(s.Store.Rewrite(ctx, id, change), vocab.ErrUnreachable)
 }
 
 func putBackKeepsEvents(r *rig) {
@@ -169,7 +169,7 @@ func putBackKeepsEvents(r *rig) {
 	var spooled []string
 	r.worlds, r.spool = uncertainStore{r.worlds}, func(e results.Event) { spooled = append(spooled, e.Name) }
 	_, err = r.PutBack(r.t.Context(), town, to)
-	r.wantError(err, admin.ErrUnreachable)
+	r.wantError(err, vocab.ErrUnreachable)
 	if r.wantCount(town, 1); !slices.Equal(spooled, []string{"news"}) {
 		r.t.Errorf("spooled %q", spooled)
 	}
@@ -245,9 +245,9 @@ func historyEndsWithItsWorld(r *rig) {
 		r.check(r.node.Host.DeleteMatch(town))
 		time.Sleep(time.Second)
 		_, _, err = r.History(r.t.Context(), town)
-		r.wantError(err, admin.ErrNotFound)
+		r.wantError(err, vocab.ErrNotFound)
 		_, err = r.PutBack(r.t.Context(), town, to)
-		if r.wantError(err, admin.ErrNotFound); r.histories() > 0 {
+		if r.wantError(err, vocab.ErrNotFound); r.histories() > 0 {
 			r.t.Fatal("the history is left")
 		}
 	}
@@ -289,7 +289,7 @@ func TestHistoryOfALostWorld(t *testing.T) {
 	withStore(t, false, func(r *rig) {
 		lost := r.addVisitedWorld()
 		r.rewrite(lost, tallyGame(1), func(file []byte) []byte { return file[:len(file)/2] })
-		r.wantOutcome(lost, admin.OutcomeLost)
+		r.wantOutcome(lost, vocab.OutcomeLost)
 		file, err := os.ReadFile(filepath.Join(r.data, "damaged", lost+".earlier.match"))
 		r.check(err)
 		town := r.addWorld("town")

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -26,7 +26,7 @@ func (s *Service) History(ctx context.Context, id string) (entries []history.Ent
 
 func (s *Service) readHistory(ctx context.Context, id string) ([]byte, error) {
 	if !isWorld(id) {
-		return nil, admin.ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	if _, err := s.worlds.Find(ctx, id); err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (s *Service) decode(file []byte) *matchfile.File {
 // Earlier is a state that Load has found fit to replace that of a world. It can be used once.
 type Earlier struct {
 	Game, Name string
-	Spec       admin.MatchSpec
+	Spec       vocab.MatchSpec
 	rewind     *matchfile.Rewind
 }
 
@@ -77,7 +77,7 @@ func (s *Service) Load(file []byte) (Earlier, error) {
 
 // ImportWorld is AddWorld for a world that begins with an earlier state. It reports whether it has created the world.
 // The error may also be a matchfile.Unloadable.
-func (s *Service) ImportWorld(ctx context.Context, id string, spec admin.MatchSpec, from Earlier) (bool, error) {
+func (s *Service) ImportWorld(ctx context.Context, id string, spec vocab.MatchSpec, from Earlier) (bool, error) {
 	f, err := from.rewind.AsNew(id, spec, s.node.Scheduler.Format(), s.node.Host.Progress())
 	if err != nil {
 		return false, err
@@ -87,10 +87,10 @@ func (s *Service) ImportWorld(ctx context.Context, id string, spec admin.MatchSp
 
 // PutBack replaces the state of a world, whether it runs, sleeps, has failed or cannot be loaded. The earlier state
 // must be of the same game. It returns the entry of the history that has the replaced state, or 0 if there is none.
-// The error may also be admin.ErrBusy, history.ErrNewer or a matchfile.Unloadable.
+// The error may also be vocab.ErrBusy, history.ErrNewer or a matchfile.Unloadable.
 func (s *Service) PutBack(ctx context.Context, id string, to Earlier) (undo int, err error) {
 	if !isWorld(id) {
-		return 0, admin.ErrNotFound
+		return 0, vocab.ErrNotFound
 	}
 	err = s.worlds.Rewrite(ctx, id, func(x storage.Stored, run bool) (*matchfile.File, error) {
 		f, events, err := to.rewind.Over(x.File, x.Match, run)

@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -95,7 +96,7 @@ func (d database) QueryBriefly(ctx context.Context, f func(context.Context, *sto
 func (d database) Query(ctx context.Context, _ bool, _ time.Duration,
 	f func(context.Context, *store.Store) error) error {
 	if err := f(ctx, d.Store); err != nil {
-		return fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
+		return fmt.Errorf("%w: %w", vocab.ErrUnreachable, err)
 	}
 	return nil
 }
@@ -239,7 +240,7 @@ func (r *rig) restart(def game.Def) {
 // create starts a turn-based match in which Ada has a seat, and counts one event in it.
 func (r *rig) create(id string) {
 	r.t.Helper()
-	spec := admin.MatchSpec{Game: "tally", Labels: map[string]string{"of": id}}
+	spec := vocab.MatchSpec{Game: "tally", Labels: map[string]string{"of": id}}
 	_, err := r.node.Failover.Create(r.t.Context(), failover.Order{Match: id, Spec: spec})
 	r.check(err)
 	r.seat(id, "ada")
@@ -250,7 +251,7 @@ func (r *rig) create(id string) {
 func (r *rig) addWorld(name string) string {
 	r.t.Helper()
 	prefix := names.Prefix(tallyGame(1), name)
-	r.check(r.AddWorld(r.t.Context(), names.NewID(prefix), admin.MatchSpec{Game: "tally", Name: name}))
+	r.check(r.AddWorld(r.t.Context(), names.NewID(prefix), vocab.MatchSpec{Game: "tally", Name: name}))
 	rec, err := r.Wake(r.t.Context(), prefix)
 	r.check(err)
 	r.send(rec.Match, "one")
@@ -343,8 +344,8 @@ func (r *rig) wantOutcome(id, want string) {
 }
 
 // wantIDs returns a function that checks a list of matches.
-func (r *rig) wantIDs(want ...string) func([]admin.Match, error) {
-	return func(list []admin.Match, err error) {
+func (r *rig) wantIDs(want ...string) func([]vocab.Match, error) {
+	return func(list []vocab.Match, err error) {
 		r.t.Helper()
 		var got []string
 		for _, m := range list {

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
@@ -33,17 +33,17 @@ func TestStores(t *testing.T) {
 	}
 }
 
-var everything = admin.MatchQuery{Limit: 100}
+var everything = vocab.MatchQuery{Limit: 100}
 
 func unknownMatch(r *rig) {
 	ctx, world := r.t.Context(), names.NewID(names.Prefix(tallyGame(1), "nowhere"))
 	for _, key := range []string{"m1", world, names.PrefixOf(world)} {
 		_, err := r.Find(ctx, key)
-		r.wantError(err, admin.ErrNotFound)
+		r.wantError(err, vocab.ErrNotFound)
 		_, err = r.Wake(ctx, key)
-		r.wantError(err, admin.ErrNotFound)
+		r.wantError(err, vocab.ErrNotFound)
 		_, err = r.ReadWorld(ctx, key)
-		r.wantError(err, admin.ErrNotFound)
+		r.wantError(err, vocab.ErrNotFound)
 		if r.Delete(ctx, key) {
 			r.t.Errorf("%s was deleted", key)
 		}
@@ -82,9 +82,9 @@ func listsAndSeats(r *rig) {
 	}
 	r.sleep()
 	r.wantIDs("m1", "m2", "m3")(r.Sleeping(ctx, host.Anywhere, everything))
-	r.wantIDs("m2")(r.Sleeping(ctx, host.Anywhere, admin.MatchQuery{After: "m1", Limit: 1}))
-	r.wantIDs("m3")(r.Sleeping(ctx, host.Anywhere, admin.MatchQuery{Labels: map[string]string{"of": "m3"}, Limit: 1}))
-	r.wantIDs()(r.Sleeping(ctx, host.Anywhere, admin.MatchQuery{Game: "other", Limit: 1}))
+	r.wantIDs("m2")(r.Sleeping(ctx, host.Anywhere, vocab.MatchQuery{After: "m1", Limit: 1}))
+	r.wantIDs("m3")(r.Sleeping(ctx, host.Anywhere, vocab.MatchQuery{Labels: map[string]string{"of": "m3"}, Limit: 1}))
+	r.wantIDs()(r.Sleeping(ctx, host.Anywhere, vocab.MatchQuery{Game: "other", Limit: 1}))
 	r.wantIDs()(r.Seated(ctx, host.Anywhere, []string{"bob"}))
 	r.wantCount("m2", 1)
 	r.wantIDs("m1", "m3")(r.Sleeping(ctx, host.Anywhere, everything))
@@ -167,7 +167,7 @@ func unloadable(r *rig) {
 	if !r.Delete(r.t.Context(), "m2") {
 		r.t.Fatal("the match was not deleted")
 	}
-	r.wantOutcome("m2", admin.OutcomeLost)
+	r.wantOutcome("m2", vocab.OutcomeLost)
 	if _, err := os.Stat(filepath.Join(r.data, "damaged", "m2.match")); err != nil || r.bytes("m2") != nil {
 		r.t.Fatalf("the match was not set aside: %v", err)
 	}
@@ -205,7 +205,7 @@ func laterRelease(r *rig) {
 		r.wantKept(id, "later release", later[id])
 	}
 	for name, id := range map[string]string{"town": town, "farm": farm} {
-		r.check(r.AddWorld(r.t.Context(), names.NewID(names.PrefixOf(id)), admin.MatchSpec{Game: "tally", Name: name}))
+		r.check(r.AddWorld(r.t.Context(), names.NewID(names.PrefixOf(id)), vocab.MatchSpec{Game: "tally", Name: name}))
 		if x, err := r.ReadWorld(r.t.Context(), id); err != nil || x.Problem == nil || !bytes.Equal(x.File, later[id]) {
 			r.t.Fatalf("export of %s: problem %v, error %v", name, x.Problem, err)
 		}
@@ -224,7 +224,7 @@ func deleteUnloadableWorld(r *rig) {
 	if !r.Delete(r.t.Context(), town) {
 		r.t.Fatal("the world was not deleted")
 	}
-	r.wantOutcome(town, admin.OutcomeLost)
+	r.wantOutcome(town, vocab.OutcomeLost)
 	if kept, err := os.ReadFile(filepath.Join(r.data, "damaged", town+".match")); !bytes.Equal(kept, file) {
 		r.t.Fatalf("there is no copy: %v", err)
 	}
@@ -278,6 +278,6 @@ func endedMatchIsGone(r *rig) {
 	r.restart(tallyGame(1))
 	r.wantOutcome("m1", "finished")
 	_, err := r.Find(r.t.Context(), "m1")
-	r.wantError(err, admin.ErrNotFound)
+	r.wantError(err, vocab.ErrNotFound)
 	r.wantIDs()(r.Seated(r.t.Context(), host.Anywhere, []string{"ada"}))
 }

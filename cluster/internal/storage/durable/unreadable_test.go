@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // This file tests what only the data folder can have: files that cannot be read, beside either store.
@@ -55,7 +55,7 @@ func TestUnreadableFileIsNotAbsence(t *testing.T) {
 		r.start(tallyGame(1))
 		time.Sleep(time.Hour)
 		_, err := r.node.Router.Running(r.t.Context(), "m2")
-		r.wantError(err, admin.ErrUnreachable)
+		r.wantError(err, vocab.ErrUnreachable)
 		_, err = os.Stat(r.path("m2"))
 		r.check(err)
 		if !r.Delete(r.t.Context(), "m2") {
@@ -119,7 +119,7 @@ func TestReadErrorsPass(t *testing.T) {
 		}
 		time.Sleep(time.Minute + time.Second/2) // between two attempts, since the file is missing for a moment in plug
 		_, err := r.node.Router.Running(r.t.Context(), town)
-		r.wantError(err, admin.ErrUnreachable)
+		r.wantError(err, vocab.ErrUnreachable)
 		if r.Delete(r.t.Context(), town) {
 			r.t.Fatal("the world was deleted without a copy")
 		}

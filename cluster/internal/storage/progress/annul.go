@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
@@ -17,7 +18,7 @@ var errNotBanned = httpapi.NewProblem(http.StatusConflict, "not-banned",
 func (s *Service) annulRoutes() []admin.Route {
 	return []admin.Route{
 		admin.Op("annulMatch", "POST /v1/matches/{id}/annul", http.StatusOK,
-			"Undo what a match has done to ratings", s.annulMatch).Fails(admin.ErrNotFound),
+			"Undo what a match has done to ratings", s.annulMatch).Fails(vocab.ErrNotFound),
 		admin.Op("annulPlayer", "POST /v1/players/{id}/annul", http.StatusOK,
 			"Refund the rating that a banned player's opponents have lost", s.annulPlayer).
 			Fails(errNotBanned),
@@ -47,7 +48,7 @@ func (s *Service) annulMatch(c *admin.Call, in annulMatchIn) (refundList, error)
 		return err
 	})
 	if _, known := s.router.Record(in.ID); err == nil && !rated && !known && !s.router.Sleeps(c, in.ID) {
-		err = admin.ErrNotFound
+		err = vocab.ErrNotFound
 	}
 	if err != nil {
 		return refundList{}, err

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/game"
 )
@@ -20,10 +20,10 @@ const (
 	maxPages     = 256 // in the cache; others are read every time
 )
 
-// CheckBoard reports whether a board can have a name. The error wraps admin.ErrInvalid.
+// CheckBoard reports whether a board can have a name. The error wraps vocab.ErrInvalid.
 func CheckBoard(name string) error {
 	if len(name) > maxBoardName || strings.Trim(name, ".") == "" || !isText(name) {
-		return fmt.Errorf("%w: leaderboard %.40q: want 1 to %d bytes of text", admin.ErrInvalid, name, maxBoardName)
+		return fmt.Errorf("%w: leaderboard %.40q: want 1 to %d bytes of text", vocab.ErrInvalid, name, maxBoardName)
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 		return out, err
 	}
 	if q.Around && q.After != "" {
-		return out, fmt.Errorf("%w: around and after cannot be combined", admin.ErrInvalid)
+		return out, fmt.Errorf("%w: around and after cannot be combined", vocab.ErrInvalid)
 	}
 	settings := s.cfg.Boards().For(q.Board)
 	board, owner := store.Board{Name: q.Board, LowerIsBetter: settings.LowerIsBetter}, s.players.Owner(q.Player)

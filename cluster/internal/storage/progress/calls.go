@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/grants"
@@ -68,11 +68,11 @@ func (o Outbox) Write(ctx context.Context, m *host.Match, c loop.Call) (err erro
 		}
 	}
 	for range backoff.Attempts(ctx, 20*time.Millisecond, database.RetryEvery) {
-		if err = attempt(); !errors.Is(err, admin.ErrUnreachable) {
+		if err = attempt(); !errors.Is(err, vocab.ErrUnreachable) {
 			break
 		}
 	}
-	if errors.Is(err, admin.ErrInvalid) {
+	if errors.Is(err, vocab.ErrInvalid) {
 		s.cfg.Log.Error("write to a leaderboard skipped", "match", m.ID(), "err", err)
 	}
 	return err

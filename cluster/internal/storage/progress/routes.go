@@ -11,6 +11,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -33,7 +34,7 @@ func (s *Service) Routes() []admin.Route {
 	}
 	routes = slices.Concat(routes, s.supportRoutes(), s.annulRoutes())
 	for i := range routes {
-		routes[i] = routes[i].Fails(admin.ErrUnreachable)
+		routes[i] = routes[i].Fails(vocab.ErrUnreachable)
 	}
 	routes = append(routes,
 		admin.Op("getStore", "GET /v1/store", ok, "Get the store's status, as seen by this node", s.getStatus))
@@ -125,10 +126,10 @@ type banPlayerIn struct {
 
 func (s *Service) banPlayer(c *admin.Call, in banPlayerIn) (out admin.Nothing, err error) {
 	if !isText(in.Body.Reason) {
-		return out, fmt.Errorf("%w: the reason must be one line of text", admin.ErrInvalid)
+		return out, fmt.Errorf("%w: the reason must be one line of text", vocab.ErrInvalid)
 	}
 	if loop.IsStandIn(in.ID) { // every match would lack it
-		return out, fmt.Errorf("%w: this is one of the server's own bots, which cannot be banned", admin.ErrInvalid)
+		return out, fmt.Errorf("%w: this is one of the server's own bots, which cannot be banned", vocab.ErrInvalid)
 	}
 	ban := &store.Ban{Reason: in.Body.Reason}
 	if in.Body.Seconds > 0 {
@@ -151,7 +152,7 @@ type boardIn struct {
 func (s *Service) getBoard(c *admin.Call, in boardIn) (BoardPage, error) {
 	if in.Around != "" {
 		if !token.ValidID(in.Around) {
-			return BoardPage{}, fmt.Errorf("%w: around must be a player id", admin.ErrInvalid)
+			return BoardPage{}, fmt.Errorf("%w: around must be a player id", vocab.ErrInvalid)
 		}
 		if err := s.players.Load(c, in.Around); err != nil {
 			return BoardPage{}, err

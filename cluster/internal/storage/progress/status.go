@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 type storeStatus struct {
@@ -46,7 +47,7 @@ func (s *Service) Problems() (list []string) {
 }
 
 // Counters returns the store's metrics, or nil if there is no store.
-func (s *Service) Counters() *admin.StoreCounters {
+func (s *Service) Counters() *vocab.StoreCounters {
 	if s == nil {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/grants"
@@ -47,7 +48,7 @@ func (s *Service) supportRoutes() []admin.Route {
 		admin.Op("listGrantKinds", "GET /v1/grant-kinds", ok, "List the kinds of grants that the games accept",
 			s.listGrantKinds),
 		admin.Op("sendGrant", "POST"+player+"/grants", http.StatusCreated, "Give a player a grant", s.sendGrant).
-			Fails(noPlayer, grants.Refusal(store.NoKind), grants.Refusal(store.TooMany), admin.ErrKeyReused),
+			Fails(noPlayer, grants.Refusal(store.NoKind), grants.Refusal(store.TooMany), vocab.ErrKeyReused),
 		admin.Op("cancelGrant", "DELETE"+player+"/grants/{grant}", http.StatusNoContent, "Cancel a grant that waits",
 			s.cancelGrant).Fails(errNoGrant),
 		admin.Op("correctSave", "POST"+player+"/saves/{save}", ok, "Replace a player's save, if it is unchanged",
@@ -285,7 +286,7 @@ func (s *Service) describe(ctx context.Context, player, match string) string {
 	return "match " + match
 }
 
-// checkSave returns an admin.ErrInvalid if a save does not fit the type that a game on structs has for it.
+// checkSave returns an vocab.ErrInvalid if a save does not fit the type that a game on structs has for it.
 // A save of a later version may have more members.
 func (s *Service) checkSave(name string, save []byte, later bool) error {
 	for _, def := range s.host.Games() {
@@ -303,5 +304,5 @@ func (s *Service) checkSave(name string, save []byte, later bool) error {
 }
 
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", admin.ErrInvalid, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", vocab.ErrInvalid, fmt.Sprintf(format, args...))
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -86,7 +86,7 @@ func stored(t *testing.T, def game.Def) *matchfile.File {
 		t.Fatal(err)
 	}
 	d := matchfile.Description{Status: matchfile.Sleeping, Time: time.Now(),
-		Match: admin.Match{Rollback: def.OldestRollback()}}
+		Match: vocab.Match{Rollback: def.OldestRollback()}}
 	f, err := matchfile.Decode(matchfile.AppendState(nil, &d, &head, 1, core.Save()))
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -116,7 +116,7 @@ func HostOn(t *testing.T, n *cluster.Node) (match string) {
 	t.Helper()
 	match = peers.NewID("m")
 	if err := Inside(n).Failover.Host(t.Context(), failover.Order{Match: match,
-		Spec: admin.MatchSpec{Game: "tag"}}); err != nil {
+		Spec: vocab.MatchSpec{Game: "tag"}}); err != nil {
 		t.Fatal(err)
 	}
 	return match

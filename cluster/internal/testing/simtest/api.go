@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -59,7 +59,7 @@ func (w *World) Call(n *Node, method, path, key, body string) (status int, answe
 }
 
 // Shown returns what a node's admin API says of a match: nothing if it cannot say.
-func (w *World) Shown(n *Node, match string) (m admin.Match) {
+func (w *World) Shown(n *Node, match string) (m vocab.Match) {
 	if status, answer := w.Call(n, "GET", "/v1/matches/"+match, "", ""); status == http.StatusOK {
 		b, _ := json.Marshal(answer) // it was decoded
 		_ = json.Unmarshal(b, &m)

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
@@ -45,7 +45,7 @@ const (
 // CountSleeping counts the matches that sleep on a node.
 func CountSleeping(n *cluster.Node) int {
 	list, _ := nodetest.Inside(n).Durable.Sleeping(context.Background(), host.ThisNode,
-		admin.MatchQuery{Limit: math.MaxInt})
+		vocab.MatchQuery{Limit: math.MaxInt})
 	return len(list)
 }
 
@@ -260,9 +260,9 @@ func (w *DiskWorld) checkReceiver() {
 	w.hookMu.Lock()
 	sent := slices.Clone(w.hooked)
 	w.hookMu.Unlock()
-	isReal := func(outcome string) bool { return outcome != "" && outcome != admin.OutcomeLost }
+	isReal := func(outcome string) bool { return outcome != "" && outcome != vocab.OutcomeLost }
 	for _, lost := range sent {
-		if lost.Outcome != admin.OutcomeLost {
+		if lost.Outcome != vocab.OutcomeLost {
 			continue
 		}
 		exists := slices.ContainsFunc(sent, func(b hookBody) bool { return b.Match == lost.Match && isReal(b.Outcome) })

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
@@ -202,7 +202,7 @@ func (w *World) Eventually(limit time.Duration, holds func() bool) bool {
 // Create makes a match through a node, and lets players join it at random nodes.
 func (w *World) Create(at *Node, players int) *Match {
 	w.T.Helper()
-	return w.create(players, func(ctx context.Context, spec admin.MatchSpec) (admin.Created, error) {
+	return w.create(players, func(ctx context.Context, spec vocab.MatchSpec) (vocab.Created, error) {
 		return at.Operator.CreateMatch(ctx, spec, "")
 	})
 }
@@ -210,18 +210,18 @@ func (w *World) Create(at *Node, players int) *Match {
 // CreateOn is Create for a match that a certain node is to own.
 func (w *World) CreateOn(owner *Node, players int) *Match {
 	w.T.Helper()
-	return w.create(players, func(ctx context.Context, spec admin.MatchSpec) (admin.Created, error) {
+	return w.create(players, func(ctx context.Context, spec vocab.MatchSpec) (vocab.Created, error) {
 		order := failover.Order{Match: peers.NewID("m"), Spec: spec}
-		return admin.Created{ID: order.Match}, owner.Failover.Host(ctx, order)
+		return vocab.Created{ID: order.Match}, owner.Failover.Host(ctx, order)
 	})
 }
 
-func (w *World) create(players int, start func(context.Context, admin.MatchSpec) (admin.Created, error)) *Match {
+func (w *World) create(players int, start func(context.Context, vocab.MatchSpec) (vocab.Created, error)) *Match {
 	w.T.Helper()
 	seed := w.Seed<<16 | uint64(len(w.Matches)+1)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	made, err := start(ctx, admin.MatchSpec{Seed: &seed})
+	made, err := start(ctx, vocab.MatchSpec{Seed: &seed})
 	if err != nil {
 		w.T.Fatalf("create: %v", err)
 	}

@@ -51,7 +51,7 @@ func main() {
 	localProgram = `package main
 
 import (
-	overtimeLocal "github.com/overtime-server/overtime/netcode/local"
+	overtimeLocal "github.com/overtime-server/overtime/cluster/local"
 	%s
 )
 

@@ -27,7 +27,7 @@ func TestALocalGameHasNoPrivateFileOfAnyOwnModule(t *testing.T) {
 		for _, texts := range []map[string]string{{
 			"overtime/go.mod":                 "module " + overtime,
 			"overtime/game/game.go":           "package game; type Def struct{}",
-			"overtime/netcode/local/local.go": "package local; func Serve(interface{}) {}",
+			"overtime/cluster/local/local.go": "package local; func Serve(interface{}) {}",
 			"words/go.mod":                    "module words\ngo 1.27.0",
 			"words/words.go":                  "package words",
 			"mygame/go.mod":                   manifest,

@@ -1,4 +1,4 @@
-// Package modules compiles a game's logic as WebAssembly: with package game/page for prediction, and with netcode/local
+// Package modules compiles a game's logic as WebAssembly: with package game/page for prediction, and with cluster/local
 // for local matches.
 //
 // The logic is found by convention: it is a package with a top-level func Game() game.Def. In package main, the files

@@ -129,7 +129,7 @@ func (p Packer) main(ctx context.Context) (files, error) {
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
 	if err == nil {
 		f["overtime-local.wasm"], err = p.compile(ctx, "the module for local matches", Platform{"js", "wasm"},
-			"-trimpath", "-ldflags=-s -w", "./game/script/internal/localhost")
+			"-trimpath", "-ldflags=-s -w", "./cmd/overtime/internal/localhost")
 	}
 	if err == nil {
 		f["overtime-local-exec.js"], err = p.Go.WasmSupport(ctx)

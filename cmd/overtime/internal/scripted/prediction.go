@@ -92,7 +92,7 @@ func (p Predictor) Module(ctx context.Context, source string) ([]byte, error) {
 // LocalModule is Module for the module of local matches. support is the script that runs it.
 func (p Predictor) LocalModule(ctx context.Context, source string) (module, support []byte, err error) {
 	module, err = p.shared(source, LocalModuleFile, func(g project.Go) ([]byte, error) {
-		return compileModule(ctx, g.With("GOOS=js"), "./game/script/internal/localhost")
+		return compileModule(ctx, g.With("GOOS=js"), "./cmd/overtime/internal/localhost")
 	})
 	if err == nil {
 		support, err = p.shared(source, LocalSupportFile, func(g project.Go) ([]byte, error) {

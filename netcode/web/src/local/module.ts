@@ -1,4 +1,4 @@
-// Loads the WebAssembly module of a local match. Its side of these types is in netcode/local/serve_js.go.
+// Loads the WebAssembly module of a local match. Its side of these types is in cluster/local/serve_js.go.
 
 import type { StoredEntry } from './storage.js';
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
@@ -73,9 +73,9 @@ func TestSimStopLosesNothing(t *testing.T) {
 					// A reply can be ahead of the last frame for a moment.
 					w.Eventually(time.Second, func() bool { return w.Passes(w.CheckHistories) })
 					w.CheckHistories()
-					list, _, _ := w.Alive()[0].Results.Results(context.Background(), admin.ResultQuery{Limit: 100})
+					list, _, _ := w.Alive()[0].Results.Results(context.Background(), vocab.ResultQuery{Limit: 100})
 					for _, id := range ended {
-						if !slices.ContainsFunc(list, func(m admin.Match) bool { return m.ID == id }) {
+						if !slices.ContainsFunc(list, func(m vocab.Match) bool { return m.ID == id }) {
 							w.Fail("the result of %s is lost", id)
 						}
 					}

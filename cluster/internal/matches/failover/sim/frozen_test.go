@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
@@ -237,7 +237,7 @@ func TestSimReturningOwnerIsNotOverlooked(t *testing.T) {
 // wantNoDenial asks a node that runs for the match.
 func (c frozenCase) wantNoDenial(story string) {
 	for _, n := range c.SomeNodes(1) {
-		if _, err := n.Router.Running(c.T.Context(), c.match.ID); errors.Is(err, admin.ErrNotFound) {
+		if _, err := n.Router.Running(c.T.Context(), c.match.ID); errors.Is(err, vocab.ErrNotFound) {
 			c.Fail("%s: %s says that the match is over", story, n.Name)
 		}
 		where := n.Host.Whereabouts(c.T.Context(), host.PlayerQuery{Player: c.match.Players[0].ID, Seats: true})

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
@@ -27,7 +27,7 @@ func (r *stepRun) comingTick() uint32 {
 }
 
 // shown returns what the admin API says of a match.
-func (r *stepRun) shown(m *simtest.Match) admin.Match { return r.Shown(r.Alive()[0], m.ID) }
+func (r *stepRun) shown(m *simtest.Match) vocab.Match { return r.Shown(r.Alive()[0], m.ID) }
 
 // checkReturned checks that the match has a standby that runs its logic, and that no fault is reported.
 func (r *stepRun) checkReturned(within time.Duration) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
@@ -21,7 +21,7 @@ func TestSimStandbysOfMixedVersions(t *testing.T) {
 		w.Change = func(c *cluster.Config) { c.Games = []game.Def{nodetest.UpdatedTag(versions[w.Started-1])} }
 		w.Grow(3)
 		newer, older := nodetest.HostOn(w.T, w.Nodes[0].Node), nodetest.HostOn(w.T, w.Nodes[1].Node)
-		shown := func(at *simtest.Node, match string) (m admin.Match) {
+		shown := func(at *simtest.Node, match string) (m vocab.Match) {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 			defer cancel()
 			a := at.Call(ctx, "GET", "/v1/matches/"+match, "", "")

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
@@ -279,7 +279,7 @@ func TestSimBrokenServices(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(list), "panics of services") {
 			w.Fail("problems: %v", list)
 		}
-		if _, err := n.Invoke(context.Background(), "mnone", "start", nil); !errors.Is(err, admin.ErrNotFound) {
+		if _, err := n.Invoke(context.Background(), "mnone", "start", nil); !errors.Is(err, vocab.ErrNotFound) {
 			w.Fail("a match that does not exist: %v", err)
 		}
 	})

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
@@ -27,7 +27,7 @@ func burst(w *simtest.World, duels int) int {
 			claim := scheduler.Claim{Match: peers.NewID("m"), Players: 2, For: 10 * time.Second}
 			if _, err := w.Nodes[0].Scheduler.Reserve(w.T.Context(), claim); err == nil {
 				held.Add(1)
-			} else if !errors.Is(err, admin.ErrFull) {
+			} else if !errors.Is(err, vocab.ErrFull) {
 				w.Fail("%v", err)
 			}
 		})
@@ -76,7 +76,7 @@ func TestSimAFailingStartIsOneProblem(t *testing.T) {
 		}
 		w.Grow(3)
 		for range 20 {
-			_, err := w.Nodes[0].Operator.CreateMatch(w.T.Context(), admin.MatchSpec{}, "")
+			_, err := w.Nodes[0].Operator.CreateMatch(w.T.Context(), vocab.MatchSpec{}, "")
 			if err == nil || !strings.Contains(err.Error(), "no spawn point") {
 				w.Fail("%v", err)
 			}

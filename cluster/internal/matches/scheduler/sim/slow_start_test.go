@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
@@ -30,7 +30,7 @@ func TestSimSlowNewDelaysNoOtherMatch(t *testing.T) {
 		n, made := w.Nodes[0], make(chan error, 1)
 		slow.Store(true)
 		go func() {
-			_, err := n.Operator.CreateMatch(w.T.Context(), admin.MatchSpec{}, "")
+			_, err := n.Operator.CreateMatch(w.T.Context(), vocab.MatchSpec{}, "")
 			made <- err
 		}()
 		time.Sleep(100 * time.Millisecond)

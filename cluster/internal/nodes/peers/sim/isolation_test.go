@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/netcode"
@@ -79,8 +79,8 @@ func TestSimFewInDoubt(t *testing.T) {
 		for _, c := range []struct {
 			doubting int // of four
 			want     error
-		}{{0, admin.ErrNotFound}, {1, admin.ErrNotFound}, {2, admin.ErrNotFound}, {3, admin.ErrUnreachable},
-			{4, admin.ErrUnreachable}} {
+		}{{0, vocab.ErrNotFound}, {1, vocab.ErrNotFound}, {2, vocab.ErrNotFound}, {3, vocab.ErrUnreachable},
+			{4, vocab.ErrUnreachable}} {
 			for i, n := range others {
 				var were []string
 				if i < c.doubting {

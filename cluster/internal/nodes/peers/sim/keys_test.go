@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -36,7 +37,7 @@ func TestSimNodeWithoutTheKey(t *testing.T) {
 				w.Fail("reload: %v", err)
 			}
 		}
-		if !w.Eventually(20*time.Second, func() bool { return errors.Is(ask(), admin.ErrUnreachable) }) {
+		if !w.Eventually(20*time.Second, func() bool { return errors.Is(ask(), vocab.ErrUnreachable) }) {
 			w.Fail("it may still give orders after 20 s")
 		}
 	})

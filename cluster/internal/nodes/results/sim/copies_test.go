@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
@@ -28,7 +28,7 @@ type simHook struct {
 
 	mu   sync.Mutex // guards the following
 	down bool
-	got  map[string][]admin.Match // by id of the delivery
+	got  map[string][]vocab.Match // by id of the delivery
 }
 
 // attach gives all nodes that are started from now on a webhook, and a directory of its own.
@@ -53,7 +53,7 @@ func (h *simHook) attach(dir string) {
 func (h *simHook) take(name string, q *http.Request) (*http.Response, error) {
 	var in struct {
 		ID string `json:"id"`
-		admin.Match
+		vocab.Match
 	}
 	if err := json.NewDecoder(q.Body).Decode(&in); err != nil {
 		h.w.Fail("delivery of %s: %v", name, err)
@@ -85,7 +85,7 @@ func (h *simHook) set(down bool) {
 func (h *simHook) count(match string) int { return len(h.of(match)) }
 
 // of returns what was delivered of a match.
-func (h *simHook) of(match string) []admin.Match {
+func (h *simHook) of(match string) []vocab.Match {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Clone(h.got["result-"+match])
@@ -95,7 +95,7 @@ func (h *simHook) of(match string) []admin.Match {
 func withHook(t *testing.T, seed uint64, nodes int, f func(w *simtest.World, h *simHook)) {
 	dir := t.TempDir()
 	simtest.Run(t, seed, func(w *simtest.World) {
-		h := &simHook{w: w, got: map[string][]admin.Match{}}
+		h := &simHook{w: w, got: map[string][]vocab.Match{}}
 		h.attach(dir)
 		w.Grow(nodes)
 		f(w, h)
@@ -106,7 +106,7 @@ func withHook(t *testing.T, seed uint64, nodes int, f func(w *simtest.World, h *
 func listed(w *simtest.World, at *simtest.Node, match string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	list, _, _ := at.Operator.Results(ctx, admin.ResultQuery{Limit: 1000})
+	list, _, _ := at.Operator.Results(ctx, vocab.ResultQuery{Limit: 1000})
 	count := 0
 	for _, m := range list {
 		if m.ID == match {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
@@ -32,7 +32,7 @@ func TestSimResultsInTheOrderOfTheirEnds(t *testing.T) {
 		}
 		for _, n := range w.Nodes {
 			var got []string
-			q := admin.ResultQuery{Limit: 2}
+			q := vocab.ResultQuery{Limit: 2}
 			for more := true; more; {
 				list, again, silent := n.Operator.Results(context.Background(), q)
 				if len(silent) > 0 || len(list) == 0 {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -15,11 +15,11 @@ import (
 // second, so a request of just that length could lie between two turns each time.
 const backendWait = time.Second + lobby.CycleEvery
 
-// InTurn calls create for a backend's new match, unless that would pass the line: then it fails with admin.ErrFull.
+// InTurn calls create for a backend's new match, unless that would pass the line: then it fails with vocab.ErrFull.
 // Each name has its own position in line. Without one, a repeated request cannot be told from another one, so all for a
 // game and a region share a position. create gets the regions that are left, or nil if there is no restriction. It is
 // repeated only if it finds no capacity.
-func (c *Controller) InTurn(ctx context.Context, spec admin.MatchSpec, create func(regions []string) error) error {
+func (c *Controller) InTurn(ctx context.Context, spec vocab.MatchSpec, create func(regions []string) error) error {
 	holder := "backend " + spec.Game + " " + spec.Region
 	if spec.Name != "" {
 		holder = "backend name " + spec.Game + " " + spec.Name
@@ -29,7 +29,7 @@ func (c *Controller) InTurn(ctx context.Context, spec admin.MatchSpec, create fu
 
 // inTurn is InTurn for a holder that no player's id equals. A backend may never ask again, so a request starts a line
 // only if it is known to be repeated.
-func (c *Controller) inTurn(ctx context.Context, spec admin.MatchSpec, holder string, repeated bool,
+func (c *Controller) inTurn(ctx context.Context, spec vocab.MatchSpec, holder string, repeated bool,
 	create func(regions []string) error) error {
 	regions := c.peers.Near("")
 	if spec.Region != "" && regions != nil {
@@ -70,7 +70,7 @@ func (c *Controller) waitBriefly(ctx context.Context, in lobby.Waiter, try Attem
 }
 
 // CreateIn creates a match in one of the regions of InTurn. Unlike failover.Order.Regions, they do not change its spec.
-func (c *Controller) CreateIn(ctx context.Context, regions []string, o failover.Order) (made admin.Created, err error) {
+func (c *Controller) CreateIn(ctx context.Context, regions []string, o failover.Order) (made vocab.Created, err error) {
 	if regions != nil {
 		o.Node, err = c.scheduler.Reserve(ctx, scheduler.Claim{Match: o.Match, Spec: o.Spec, Regions: regions})
 	}

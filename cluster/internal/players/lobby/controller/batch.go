@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // A node asks the leader about all who wait there in one call a second, with a row for each poll.
@@ -17,7 +17,7 @@ const (
 	batchEvery = time.Second
 	batchSoon  = 100 * time.Millisecond // if somebody cannot go on without the answer
 	batchRows  = 250                    // of one call
-	maxBatched = 2 * maxWaits           // further questions fail with admin.ErrFull
+	maxBatched = 2 * maxWaits           // further questions fail with vocab.ErrFull
 )
 
 // statusRequest is about a ticket, a player without one, or a seat.
@@ -67,7 +67,7 @@ func (b *batch) add(in statusRequest, gap time.Duration) <-chan statusResponse {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.questions) >= maxBatched {
-		q.answer <- statusResponse{err: admin.ErrFull}
+		q.answer <- statusResponse{err: vocab.ErrFull}
 		return q.answer
 	}
 	if len(b.questions) == 0 || gap < b.gap {

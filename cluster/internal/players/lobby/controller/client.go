@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -23,7 +23,7 @@ const (
 type notNow string
 
 func (e notNow) Error() string { return string(e) }
-func (e notNow) Unwrap() error { return admin.ErrMoved }
+func (e notNow) Unwrap() error { return vocab.ErrMoved }
 
 const errNotLeader = notNow("the leader has changed")
 
@@ -36,7 +36,7 @@ type explained struct {
 func (e explained) Unwrap() error { return e.kind }
 
 // ask calls a method of the leader, and retries for up to requestTime while the lobby does not serve. Errors are those
-// of package admin. After admin.ErrUnreachable the request may have taken effect.
+// of package admin. After vocab.ErrUnreachable the request may have taken effect.
 func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In, Out], in In) (out Out, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
@@ -49,7 +49,7 @@ func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In
 			out, err = peers.Call(attempt, c.peers, leader, method, in)
 			stop()
 			abort()
-			if peers.Unsupported(err) || !errors.Is(err, admin.ErrMoved) && !errors.Is(err, admin.ErrUnreachable) {
+			if peers.Unsupported(err) || !errors.Is(err, vocab.ErrMoved) && !errors.Is(err, vocab.ErrUnreachable) {
 				return out, err
 			}
 			if ctx.Err() == nil {
@@ -66,7 +66,7 @@ func ask[In, Out any](ctx context.Context, c *Controller, method peers.Method[In
 			}
 			return out, peers.Unavailable("matchmaking is unavailable: %s", cause)
 		case <-c.peers.Life().Done():
-			return out, admin.ErrDraining
+			return out, vocab.ErrDraining
 		case <-changed:
 		case <-time.After(pause):
 		}

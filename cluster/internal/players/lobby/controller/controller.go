@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/consensus"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -72,7 +72,7 @@ type Controller struct {
 	mu     sync.Mutex // guards the following
 	state  lobby.State
 	term   *term // nil while this node does not lead
-	counts admin.TicketCounters
+	counts vocab.TicketCounters
 }
 
 // New makes a controller. Call Connect and serve Methods before the node joins, then Run.
@@ -169,7 +169,7 @@ func (c *Controller) Status() Status {
 // their ids. If they still run behind a partition, there are two lobbies until it heals.
 func (c *Controller) RemoveDead(ctx context.Context) (removed []string, err error) {
 	if removed, err = c.group.RemoveDead(ctx); err != nil {
-		return nil, admin.ErrDraining
+		return nil, vocab.ErrDraining
 	}
 	if len(removed) > 0 {
 		c.log.Warn("unreachable nodes removed from the lobby by an operator", "nodes", removed)
@@ -305,7 +305,7 @@ func (c *Controller) logOutages() {
 }
 
 // Counters returns what /metrics shows. The gauges are zero unless this node leads.
-func (c *Controller) Counters() admin.TicketCounters {
+func (c *Controller) Counters() vocab.TicketCounters {
 	c.mu.Lock()
 	k, t := c.counts, c.term
 	k.KeysDropped = c.state.KeysDropped
@@ -323,7 +323,7 @@ func (c *Controller) Counters() admin.TicketCounters {
 }
 
 // Count adds to the counters of a node that is in a cluster.
-func (c *Controller) Count(k *admin.ClusterCounters) {
+func (c *Controller) Count(k *vocab.ClusterCounters) {
 	g := k.Gauges
 	c.mu.Lock()
 	g["lobby_finished_tickets"], g["lobby_keys"], g["lobby_reservations"] = c.state.Sizes()
@@ -341,7 +341,7 @@ func (c *Controller) Count(k *admin.ClusterCounters) {
 }
 
 // count changes the counters.
-func (c *Controller) count(f func(*admin.TicketCounters)) {
+func (c *Controller) count(f func(*vocab.TicketCounters)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f(&c.counts)

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // maxUntold bounds the deletions that wait on a node for the lobby to come back. Further ones are dropped and logged.
@@ -20,7 +20,7 @@ const maxUntold = 1000
 // marks, except for a wait that is running. If the lobby is unreachable, the marks follow once it is back.
 func (c *Controller) Withdraw(ctx context.Context, players []string) error {
 	_, err := ask(ctx, c, withdrawMethod, players)
-	if errors.Is(err, admin.ErrUnreachable) {
+	if errors.Is(err, vocab.ErrUnreachable) {
 		select {
 		case c.untold <- c.deletionOf(players):
 		default:
@@ -56,7 +56,7 @@ func (c *Controller) tellDeletions() {
 		case d := <-c.untold:
 			for life.Err() == nil {
 				_, err := ask(life, c, deleteMethod, d)
-				if !errors.Is(err, admin.ErrUnreachable) {
+				if !errors.Is(err, vocab.ErrUnreachable) {
 					break
 				}
 				select {

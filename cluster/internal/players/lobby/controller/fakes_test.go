@@ -14,9 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/listener"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -84,7 +84,7 @@ func (f *fakeMatches) Reserve(context.Context, scheduler.Claim) (node string, er
 	return node, err
 }
 
-func (f *fakeMatches) Create(ctx context.Context, o failover.Order) (made admin.Created, err error) {
+func (f *fakeMatches) Create(ctx context.Context, o failover.Order) (made vocab.Created, err error) {
 	stall := false
 	f.with(func() {
 		if err = f.refusal; err == nil {
@@ -94,9 +94,9 @@ func (f *fakeMatches) Create(ctx context.Context, o failover.Order) (made admin.
 	})
 	if stall {
 		<-ctx.Done()
-		err = admin.ErrUnreachable
+		err = vocab.ErrUnreachable
 	}
-	return admin.Created{ID: o.Match}, err
+	return vocab.Created{ID: o.Match}, err
 }
 
 func (f *fakeMatches) Record(match string) (r directory.Record, ok bool) {
@@ -112,18 +112,18 @@ func (f *fakeMatches) Running(_ context.Context, match string) (directory.Record
 	if r, ok := f.Record(match); ok && r.Live() {
 		return r, nil
 	}
-	return directory.Record{}, admin.ErrNotFound
+	return directory.Record{}, vocab.ErrNotFound
 }
 
 func (f *fakeMatches) Find(_ context.Context, match string) (routing.Location, error) {
 	if r, ok := f.Record(match); ok {
 		return routing.Location{Record: r}, nil
 	}
-	return routing.Location{}, admin.ErrNotFound
+	return routing.Location{}, vocab.ErrNotFound
 }
 
 func (f *fakeMatches) Named(context.Context, string, bool) (directory.Record, error) {
-	return directory.Record{}, admin.ErrNotFound
+	return directory.Record{}, vocab.ErrNotFound
 }
 
 func (f *fakeMatches) Search(ctx context.Context, match string) (routing.Location, error) {
@@ -216,7 +216,7 @@ func (emptyHost) Games() host.Games                { return nil }
 func (emptyHost) All() []*host.Match               { return nil }
 func (emptyHost) Involving([]string) []*host.Match { return nil }
 func (emptyHost) Get(string) *host.Match           { return nil }
-func (emptyHost) Find(string) (*host.Match, error) { return nil, admin.ErrNotFound }
+func (emptyHost) Find(string) (*host.Match, error) { return nil, vocab.ErrNotFound }
 
 // testNode is a Controller with its peers, and nothing else of a node.
 type testNode struct {

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -35,13 +35,13 @@ func (c *Controller) Restore(list []results.Result) {
 
 type createRequest struct {
 	Key  string          `json:"key"`
-	Spec admin.MatchSpec `json:"spec"`
+	Spec vocab.MatchSpec `json:"spec"`
 	Sum  []byte          `json:"sum"` // hash of Spec: a key may come again with the same one only
 }
 
 // Create returns the match of an idempotency key, and creates it when the key first comes. Errors are
-// admin.ErrKeyReused, admin.ErrLost and those of creating a match.
-func (c *Controller) Create(ctx context.Context, key string, spec admin.MatchSpec) (admin.Created, error) {
+// vocab.ErrKeyReused, vocab.ErrLost and those of creating a match.
+func (c *Controller) Create(ctx context.Context, key string, spec vocab.MatchSpec) (vocab.Created, error) {
 	sum := host.Sum(spec)
 	return ask(ctx, c, createMethod, createRequest{key, spec, sum[:]})
 }
@@ -50,12 +50,12 @@ func (c *Controller) Create(ctx context.Context, key string, spec admin.MatchSpe
 type flight struct {
 	sum  []byte
 	done chan struct{} // closed when the following are set
-	out  admin.Created
+	out  vocab.Created
 	err  error
 }
 
-func (t *term) create(ctx context.Context, in createRequest) (admin.Created, error) {
-	return t.join(ctx, in.Key, in.Sum, func(ctx context.Context) (admin.Created, error) {
+func (t *term) create(ctx context.Context, in createRequest) (vocab.Created, error) {
+	return t.join(ctx, in.Key, in.Sum, func(ctx context.Context) (vocab.Created, error) {
 		return t.createOnce(ctx,
 			in)
 	})
@@ -63,7 +63,7 @@ func (t *term) create(ctx context.Context, in createRequest) (admin.Created, err
 
 // join returns the outcome of the flight for a key and a sum. It starts one with work if there is none.
 func (t *term) join(ctx context.Context, key string, sum []byte,
-	work func(context.Context) (admin.Created, error)) (admin.Created, error) {
+	work func(context.Context) (vocab.Created, error)) (vocab.Created, error) {
 	for {
 		t.c.mu.Lock()
 		f, joined := t.flights[key]
@@ -73,12 +73,12 @@ func (t *term) join(ctx context.Context, key string, sum []byte,
 		}
 		t.c.mu.Unlock()
 		if !joined && !t.c.peers.Go(func() { t.fly(key, f, work) }) {
-			return admin.Created{}, errNotLeader
+			return vocab.Created{}, errNotLeader
 		}
 		select {
 		case <-f.done:
 		case <-ctx.Done():
-			return admin.Created{}, notNow("timed out creating the match")
+			return vocab.Created{}, notNow("timed out creating the match")
 		}
 		if bytes.Equal(f.sum, sum) {
 			return f.out, f.err
@@ -86,7 +86,7 @@ func (t *term) join(ctx context.Context, key string, sum []byte,
 	}
 }
 
-func (t *term) fly(key string, f *flight, work func(context.Context) (admin.Created, error)) {
+func (t *term) fly(key string, f *flight, work func(context.Context) (vocab.Created, error)) {
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
 	defer cancel()
 	if f.out, f.err = work(ctx); f.err != nil && t.ctx.Err() != nil {
@@ -99,7 +99,7 @@ func (t *term) fly(key string, f *flight, work func(context.Context) (admin.Crea
 }
 
 // createOnce commits a key as pending, creates its match, and commits the key. Nobody hears of the match before that.
-func (t *term) createOnce(ctx context.Context, in createRequest) (made admin.Created, err error) {
+func (t *term) createOnce(ctx context.Context, in createRequest) (made vocab.Created, err error) {
 	c, id := t.c, keyID(in.Key)
 	c.mu.Lock()
 	k, known := c.state.Key(id)
@@ -132,7 +132,7 @@ func (t *term) createOnce(ctx context.Context, in createRequest) (made admin.Cre
 	}
 	switch {
 	case len(k.Sum) > 0 && !bytes.Equal(k.Sum, in.Sum) && !bytes.Equal(k.Sum, make([]byte, len(k.Sum))):
-		return admin.Created{}, admin.ErrKeyReused
+		return vocab.Created{}, vocab.ErrKeyReused
 	case k.Match == made.ID:
 		return made, nil
 	}
@@ -145,24 +145,24 @@ func (t *term) commitKey(k lobby.Key) (lobby.Key, error) {
 	return stands, err
 }
 
-// existing looks for the match that a key has created. It fails with admin.ErrLost if the match was lost or its result
+// existing looks for the match that a key has created. It fails with vocab.ErrLost if the match was lost or its result
 // is not kept any more.
-func (c *Controller) existing(ctx context.Context, match string) (admin.Created, error) {
-	lost := fmt.Errorf("%w, or its result is no longer stored", admin.ErrLost)
+func (c *Controller) existing(ctx context.Context, match string) (vocab.Created, error) {
+	lost := fmt.Errorf("%w, or its result is no longer stored", vocab.ErrLost)
 	w, err := c.router.Find(ctx, match)
 	switch {
-	case errors.Is(err, admin.ErrNotFound):
-		return admin.Created{}, lost
+	case errors.Is(err, vocab.ErrNotFound):
+		return vocab.Created{}, lost
 	case err != nil:
-		return admin.Created{}, err
+		return vocab.Created{}, err
 	case w.Record.Live():
-		return admin.Created{ID: match, URL: c.peers.URL(w.Record.Owner)}, nil
+		return vocab.Created{ID: match, URL: c.peers.URL(w.Record.Owner)}, nil
 	}
 	switch kept, err := c.router.HasResult(ctx, w.Node(), match); {
 	case err != nil && c.peers.Status(w.Node()) < peers.Dead:
-		return admin.Created{}, err
+		return vocab.Created{}, err
 	case !kept:
-		return admin.Created{}, lost
+		return vocab.Created{}, lost
 	}
-	return admin.Created{ID: match, URL: c.peers.URL(w.Node())}, nil
+	return vocab.Created{ID: match, URL: c.peers.URL(w.Node())}, nil
 }

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
-var duel = admin.MatchSpec{Game: "duel"}
+var duel = vocab.MatchSpec{Game: "duel"}
 
 func (c *testCluster) create(n *testNode, key string) string {
 	c.Helper()
@@ -36,8 +36,8 @@ func TestKeyCreatesOneMatch(t *testing.T) {
 				c.Errorf("got %q, but the match is %+v", id, m)
 			}
 		}
-		_, err := c.other.Create(c.Context(), "key", admin.MatchSpec{Game: "tag"})
-		if !errors.Is(err, admin.ErrKeyReused) {
+		_, err := c.other.Create(c.Context(), "key", vocab.MatchSpec{Game: "tag"})
+		if !errors.Is(err, vocab.ErrKeyReused) {
 			c.Errorf("the key with another request: %v", err)
 		}
 		if id := c.create(c.other, "another"); id == m.Match || len(c.running()) != 2 {
@@ -56,7 +56,7 @@ func TestKeyOfAMatchThatIsOver(t *testing.T) {
 		for step, forget := range []func(){func() { c.byID[id].result = false }, func() { delete(c.byID, id) }} {
 			c.with(forget)
 			_, err := c.other.Create(c.Context(), "key", duel)
-			if !errors.Is(err, admin.ErrLost) || c.running() != nil {
+			if !errors.Is(err, vocab.ErrLost) || c.running() != nil {
 				c.Errorf("step %d: %v, and the matches %+v", step, err, c.running())
 			}
 		}
@@ -65,8 +65,8 @@ func TestKeyOfAMatchThatIsOver(t *testing.T) {
 
 func TestFailedCreationDoesNotUseUpTheKey(t *testing.T) {
 	inCluster(t, "", func(c *testCluster) {
-		c.with(func() { c.refusal = admin.ErrGame })
-		if _, err := c.other.Create(c.Context(), "key", admin.MatchSpec{Game: "typo"}); !errors.Is(err, admin.ErrGame) {
+		c.with(func() { c.refusal = vocab.ErrGame })
+		if _, err := c.other.Create(c.Context(), "key", vocab.MatchSpec{Game: "typo"}); !errors.Is(err, vocab.ErrGame) {
 			c.Errorf("got %v", err)
 		}
 		c.with(func() { c.refusal = nil })
@@ -93,7 +93,7 @@ func TestIsolatedLeaderCreatesNothing(t *testing.T) {
 		c.leader.machine.Isolate()
 		_, err := c.leader.Create(c.Context(), "key", duel)
 		const want = "matchmaking is unavailable: no quorum (1 of 3 voters reachable)"
-		if !errors.Is(err, admin.ErrUnreachable) || err.Error() != want || c.running() != nil {
+		if !errors.Is(err, vocab.ErrUnreachable) || err.Error() != want || c.running() != nil {
 			c.Errorf("got %v, and the matches %+v", err, c.running())
 		}
 		id := c.create(c.other, "key")

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
@@ -36,15 +36,15 @@ func OutcomeOf(err error) lobby.Outcome {
 		return lobby.Unwelcome
 	case errors.Is(err, scheduler.ErrNoSeats):
 		return lobby.NoSeats
-	case errors.Is(err, admin.ErrFull), errors.Is(err, peers.ErrNoRoom):
+	case errors.Is(err, vocab.ErrFull), errors.Is(err, peers.ErrNoRoom):
 		return lobby.Full
 	}
 	return lobby.Gone
 }
 
-// Behind returns the admin.ErrFull of somebody who may not pass the line of a region.
+// Behind returns the vocab.ErrFull of somebody who may not pass the line of a region.
 func Behind(region string) error {
-	return explained{errors.New(lobby.FullText(region) + ", and other players wait in line"), admin.ErrFull}
+	return explained{errors.New(lobby.FullText(region) + ", and other players wait in line"), vocab.ErrFull}
 }
 
 // serveLine is the goroutine that gives turns.

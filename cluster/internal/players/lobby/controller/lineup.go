@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )

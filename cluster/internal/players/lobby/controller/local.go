@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -93,8 +93,8 @@ func (c *Controller) handleHold(ctx context.Context, _ string, in holdRequest) (
 	default:
 		err = m.Admit([]host.Reservation{seat}, nil)
 	}
-	if errors.Is(err, admin.ErrLocked) || errors.Is(err, admin.ErrRemoved) {
-		err = admin.ErrClosed // as leaders expect it
+	if errors.Is(err, vocab.ErrLocked) || errors.Is(err, vocab.ErrRemoved) {
+		err = vocab.ErrClosed // as leaders expect it
 	}
 	return out, err
 }
@@ -113,7 +113,7 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 		return out, err
 	}
 	if in.AdmittedClient != nil && *in.AdmittedClient < m.Config().Game.MinClient {
-		return out, admin.ErrClosed // the match might refuse their clients, and then blame them for not coming
+		return out, vocab.ErrClosed // the match might refuse their clients, and then blame them for not coming
 	}
 	until := time.Now().Add(time.Duration(c.ticketHold.Load()))
 	var list []host.Reservation
@@ -132,7 +132,7 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 		free := vacanciesOf(layout, i, pending)
 		for _, r := range list {
 			if !host.Reserved(pending, r.Player) && !free.take(r.Team, r.Role) {
-				return admin.ErrMatchFull
+				return vocab.ErrMatchFull
 			}
 		}
 		return nil
@@ -143,10 +143,10 @@ func (c *Controller) handleExpect(ctx context.Context, _ string, in expectReques
 		err = m.ConfirmPromises(ctx)
 	}
 	switch { // as leaders expect them
-	case errors.Is(err, admin.ErrMatchFull):
-		return out, admin.ErrFull
-	case errors.Is(err, admin.ErrOver), errors.Is(err, admin.ErrLocked), errors.Is(err, admin.ErrRemoved):
-		return out, admin.ErrClosed
+	case errors.Is(err, vocab.ErrMatchFull):
+		return out, vocab.ErrFull
+	case errors.Is(err, vocab.ErrOver), errors.Is(err, vocab.ErrLocked), errors.Is(err, vocab.ErrRemoved):
+		return out, vocab.ErrClosed
 	}
 	return out, err
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
@@ -81,7 +81,7 @@ func (t *term) commitMarks(cmd lobby.Command) error {
 	if _, err := t.commit(cmd); err != nil {
 		return err
 	}
-	t.c.count(func(k *admin.TicketCounters) {
+	t.c.count(func(k *vocab.TicketCounters) {
 		for _, x := range cmd.Marks {
 			switch x.Kind {
 			case lobby.Offence:

@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/locator"
@@ -19,6 +18,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // Labels of matches that were created from tickets.
@@ -73,7 +73,7 @@ func (t *term) cycle() {
 		began := time.Now()
 		t.match(func(m *lobby.Matcher) { proposals = append(proposals, m.Cycle(t.now(), queue)...) })
 		took := time.Since(began)
-		t.c.count(func(k *admin.TicketCounters) {
+		t.c.count(func(k *vocab.TicketCounters) {
 			k.Cycles, k.CycleTime, k.LongestCycle = k.Cycles+1, k.CycleTime+took, max(k.LongestCycle, took)
 		})
 	}
@@ -175,13 +175,13 @@ func (t *term) fail(p *lobby.Proposal, err error) lobby.Outcome {
 		t.lineChanged.raise()
 		return outcome
 	}
-	if lacksCapacity(err) && !errors.Is(err, admin.ErrFull) && p.Capacity.Node == "" { // nodes drain or do not answer
+	if lacksCapacity(err) && !errors.Is(err, vocab.ErrFull) && p.Capacity.Node == "" { // nodes drain or do not answer
 		t.match(func(m *lobby.Matcher) { m.Park(t.now(), p, "") })
 		return lobby.Full
 	}
 	t.match(func(m *lobby.Matcher) { first = m.Reject(t.now(), p, err.Error(), errors.Is(err, host.ErrStart)) })
 	if t.ctx.Err() == nil {
-		t.c.count(func(k *admin.TicketCounters) { k.Failed++ })
+		t.c.count(func(k *vocab.TicketCounters) { k.Failed++ })
 		if first {
 			t.c.log.Warn("cannot create a match for a queue", "queue", p.Queue, "err", err)
 		}
@@ -268,7 +268,7 @@ func (t *term) play(p *lobby.Proposal) {
 		return
 	}
 	if err != nil {
-		personal := errors.Is(err, admin.ErrClosed) || errors.Is(err, peers.ErrRefused)
+		personal := errors.Is(err, vocab.ErrClosed) || errors.Is(err, peers.ErrRefused)
 		t.match(func(m *lobby.Matcher) { m.Refuse(t.now(), p, personal) })
 		return
 	}
@@ -281,9 +281,9 @@ func (t *term) play(p *lobby.Proposal) {
 	case refusal != nil && p.Match == "":
 		c.drop(a.Match)
 	case refusal == nil && p.Match == "":
-		c.count(func(k *admin.TicketCounters) { k.Matches++ })
+		c.count(func(k *vocab.TicketCounters) { k.Matches++ })
 	case refusal == nil:
-		c.count(func(k *admin.TicketCounters) { k.Fills++ })
+		c.count(func(k *vocab.TicketCounters) { k.Fills++ })
 	}
 }
 
@@ -302,7 +302,7 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 	}
 	// The seats are free. This records that the players are on their way.
 	_, err = c.expect(ctx, made.ID, p)
-	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrMoved) {
+	if errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, vocab.ErrNotFound) || errors.Is(err, vocab.ErrMoved) {
 		c.peers.Go(func() { c.drop(made.ID) })
 		return "", "", err
 	}
@@ -310,8 +310,8 @@ func (c *Controller) createFor(ctx context.Context, p *lobby.Proposal) (match, u
 }
 
 // specFor says which match a proposal wants.
-func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
-	spec := admin.MatchSpec{
+func (c *Controller) specFor(p *lobby.Proposal) vocab.MatchSpec {
+	spec := vocab.MatchSpec{
 		Game: p.Game, Region: p.Region, Settings: p.Rules.SettingsWith(p.Choices), TickHz: p.Rules.TickHz,
 		Rounds: p.Rules.Rounds, PauseSeconds: p.Rules.PauseSeconds, Replay: p.Rules.Replay, Labels: map[string]string{},
 	}
@@ -336,7 +336,7 @@ func (c *Controller) specFor(p *lobby.Proposal) admin.MatchSpec {
 	return spec
 }
 
-// expect reserves the seats of a proposal in a match, or fails with admin.ErrFull.
+// expect reserves the seats of a proposal in a match, or fails with vocab.ErrFull.
 func (c *Controller) expect(ctx context.Context, match string, p *lobby.Proposal) (url string, err error) {
 	in := expectRequest{Match: match, Seats: seatsOf(p)}
 	if p.Match != "" {

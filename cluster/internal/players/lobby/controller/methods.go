@@ -1,10 +1,10 @@
 package controller
 
 import (
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // The methods that only the leader serves; see ask.
@@ -17,12 +17,12 @@ var (
 	explainMethod  = peers.Declare[string, matchmaker.Explanation]("lobby_explain")
 	listMethod     = peers.Declare[List, Listed]("lobby_list")
 	seatMethod     = peers.Declare[SeatRequest, string]("lobby_seat")
-	createMethod   = peers.Declare[createRequest, admin.Created]("lobby_create")
+	createMethod   = peers.Declare[createRequest, vocab.Created]("lobby_create")
 	rulesMethod    = peers.Declare[*lobby.Rules, peers.Nothing]("lobby_rules")
 	fillsMethod    = peers.Declare[[]lobby.Fill, peers.Nothing]("lobby_fills")
 	finalsMethod   = peers.Declare[finalsRequest, finalsResponse]("lobby_finals")
 	withdrawMethod = peers.Declare[[]string, peers.Nothing]("lobby_withdraw")
-	nameMethod     = peers.Declare[nameRequest, admin.Created]("lobby_name")
+	nameMethod     = peers.Declare[nameRequest, vocab.Created]("lobby_name")
 	answerMethod   = peers.Declare[Answer, peers.Nothing]("lobby_answer")
 	turnoutMethod  = peers.Declare[[]lobby.Report, peers.Nothing]("lobby_turnout")
 	statusMethod   = peers.Declare[[]statusRequest, []statusResponse]("lobby_status")

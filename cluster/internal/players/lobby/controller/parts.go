@@ -3,8 +3,8 @@ package controller
 import (
 	"context"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -42,5 +42,5 @@ type Scheduler interface {
 
 // Creator starts a match on the node that suits it best; see failover.Failover.
 type Creator interface {
-	Create(ctx context.Context, o failover.Order) (admin.Created, error)
+	Create(ctx context.Context, o failover.Order) (vocab.Created, error)
 }

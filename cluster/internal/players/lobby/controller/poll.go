@@ -6,15 +6,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
 // errWoken ends a wait for a ticket that has news.
 var errWoken = errors.New("the ticket has changed")
 
-// Ticket returns a ticket, once it has ended or some time has passed; admin.ErrTicket if there is none. It fails with
-// admin.ErrFull if too many requests wait here.
+// Ticket returns a ticket, once it has ended or some time has passed; vocab.ErrTicket if there is none. It fails with
+// vocab.ErrFull if too many requests wait here.
 func (c *Controller) Ticket(ctx context.Context, id string, limit time.Duration) (Ticket, error) {
 	if limit == 0 && lobby.ValidTicket(id) {
 		return ask(ctx, c, getMethod, id)
@@ -43,14 +43,14 @@ func (c *Controller) Recall(ctx context.Context, id string, limit time.Duration)
 // returned at once.
 func (c *Controller) Poll(ctx context.Context, id string, limit time.Duration, seen, player string) (Ticket, error) {
 	if !lobby.ValidTicket(id) {
-		return Ticket{}, admin.ErrTicket
+		return Ticket{}, vocab.ErrTicket
 	}
 	p := poll{c: c, id: id, end: time.Now().Add(limit), watch: checkWatch{seen: seen, player: player}}
 	for mayRecall := limit >= batchEvery && seen == ""; ; mayRecall = false {
 		p.woken = make(chan struct{})
 		entered := c.waits.enter(c, id, p.woken) // before the ticket is read: it may end right after
 		if !entered && limit > 0 {
-			return Ticket{}, admin.ErrFull
+			return Ticket{}, vocab.ErrFull
 		}
 		err := p.await(ctx, mayRecall)
 		if entered {
@@ -117,7 +117,7 @@ func receive[T any](ctx context.Context, p *poll, from <-chan T) (v T, err error
 	case <-ctx.Done():
 		err = ctx.Err()
 	case <-p.c.peers.Life().Done():
-		err = admin.ErrDraining
+		err = vocab.ErrDraining
 	}
 	return v, err
 }
@@ -138,7 +138,7 @@ func (p *poll) read(ctx context.Context, why bool, gap time.Duration) (err error
 	case got.err != nil:
 		return got.err
 	case got.Ticket == nil:
-		return admin.ErrTicket
+		return vocab.ErrTicket
 	}
 	p.ticket, p.at = *got.Ticket, time.Now()
 	p.news = p.ticket.Ended != 0 || p.watch.news(p.ticket.Check)

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 )
 
 // QueueInfo is what the API shows of a queue.
@@ -36,7 +37,7 @@ func (c *Controller) Routes() []admin.Route {
 	return []admin.Route{
 		admin.Op("listQueues", "GET /v1/queues", http.StatusOK, "List the queues that have tickets, sorted by name",
 			c.listQueues).
-			Fails(admin.ErrDraining, admin.ErrUnreachable),
+			Fails(vocab.ErrDraining, vocab.ErrUnreachable),
 	}
 }
 

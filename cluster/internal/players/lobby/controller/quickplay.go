@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -86,7 +86,7 @@ type holdRequest struct {
 
 // Seat reserves a seat for a player in the fullest open match that takes them, and creates a match with so many seats
 // if there is none. It does so in the first of some regions where that is possible. A player who asks again gets the
-// same seat. Errors are the peers.ErrRefused of a door, those of creating a match, and admin.ErrFull if none may be
+// same seat. Errors are the peers.ErrRefused of a door, those of creating a match, and vocab.ErrFull if none may be
 // created or others wait in line.
 func (c *Controller) Seat(ctx context.Context, in SeatRequest) (match string, err error) {
 	return ask(ctx, c, seatMethod, in)
@@ -156,8 +156,8 @@ func (t *term) usable(wanted []string, home string) []string {
 
 // lacksCapacity reports whether a region has failed to create a match that another one may take.
 func lacksCapacity(err error) bool {
-	return errors.Is(err, admin.ErrFull) || errors.Is(err, admin.ErrDraining) || errors.Is(err, admin.ErrRegion) ||
-		errors.Is(err, admin.ErrUnreachable)
+	return errors.Is(err, vocab.ErrFull) || errors.Is(err, vocab.ErrDraining) || errors.Is(err, vocab.ErrRegion) ||
+		errors.Is(err, vocab.ErrUnreachable)
 }
 
 func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid []string) (match string, err error) {
@@ -167,7 +167,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 	full := map[string]error{} // nodes without room for a player, whose other matches need not be asked
 	personal := false          // a match has refused only this player
 	defer func() {
-		if personal && errors.Is(err, admin.ErrFull) {
+		if personal && errors.Is(err, vocab.ErrFull) {
 			err = unwelcome(err)
 		}
 	}()
@@ -190,7 +190,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 			if err = full[rec.Owner]; err == nil || made != nil {
 				err = t.c.hold(ctx, holdRequest{Reservation: r, Visitor: in.Visitor})
 			}
-			if errors.Is(err, admin.ErrFull) {
+			if errors.Is(err, vocab.ErrFull) {
 				full[rec.Owner] = err
 			}
 		}
@@ -201,7 +201,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 		refused := errors.Is(err, peers.ErrRefused)
 		q.mu.Lock()
 		q.seats.Release(r.Game, r.Player, r.Match)
-		if refused || errors.Is(err, admin.ErrClosed) {
+		if refused || errors.Is(err, vocab.ErrClosed) {
 			personal = true
 		} else {
 			q.seats.Close(r.Match)
@@ -214,7 +214,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 		if refused {
 			refusal = err
 		}
-		if made != nil && errors.Is(err, admin.ErrFull) {
+		if made != nil && errors.Is(err, vocab.ErrFull) {
 			return "", err
 		}
 		if made != nil && len(avoid) > 0 { // do not create one match after the other
@@ -252,7 +252,7 @@ func (t *term) pick(region string, in SeatRequest, avoid []string) (r lobby.Rese
 func (t *term) createOpen(game, region, match string, made *creation) {
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
 	defer cancel()
-	spec := admin.MatchSpec{Game: game, Region: region, Labels: map[string]string{host.OpenLabel: "true"}}
+	spec := vocab.MatchSpec{Game: game, Region: region, Labels: map[string]string{host.OpenLabel: "true"}}
 	_, made.err = t.c.failover.Create(ctx, failover.Order{Match: match, Spec: spec})
 	if made.err != nil && t.ctx.Err() != nil {
 		made.err = errNotLeader
@@ -266,7 +266,7 @@ func (t *term) createOpen(game, region, match string, made *creation) {
 	close(made.done)
 }
 
-// hold has a match's node confirm and keep a seat. admin.ErrClosed means that the match does not take this player.
+// hold has a match's node confirm and keep a seat. vocab.ErrClosed means that the match does not take this player.
 func (c *Controller) hold(ctx context.Context, r holdRequest) error {
 	limit := holdTime
 	if r.Visitor != nil {
@@ -275,7 +275,7 @@ func (c *Controller) hold(ctx context.Context, r holdRequest) error {
 	var last error
 	err := routing.Follow(ctx, c.router, r.Match, func(ctx context.Context, owner string) error {
 		if c.peers.Status(owner) != peers.Alive {
-			return admin.ErrUnreachable
+			return vocab.ErrUnreachable
 		}
 		prompt, cancel := c.peers.WithLimit(ctx, limit, owner)
 		defer cancel()
@@ -284,13 +284,13 @@ func (c *Controller) hold(ctx context.Context, r holdRequest) error {
 			confirm := holdRequest{Reservation: r.Reservation, Confirm: true}
 			_, last = peers.Call(ctx, c.peers, owner, holdMethod, confirm)
 		}
-		if errors.Is(last, admin.ErrUnreachable) {
+		if errors.Is(last, vocab.ErrUnreachable) {
 			c.peers.Suspect(owner) // a busy node is asked again, a silent one is not
-			return admin.ErrMoved
+			return vocab.ErrMoved
 		}
 		return last
 	})
-	if errors.Is(err, admin.ErrMoved) {
+	if errors.Is(err, vocab.ErrMoved) {
 		return last
 	}
 	return err

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
@@ -45,7 +45,7 @@ func TestQuickplayFillsMatches(t *testing.T) {
 func TestQuickplayAvoidsAMatchThatRefuses(t *testing.T) {
 	inCluster(t, "", func(c *testCluster) {
 		first := c.seat("ann")
-		c.with(func() { c.byID[first].refuses = map[string]error{"bob": admin.ErrClosed} })
+		c.with(func() { c.byID[first].refuses = map[string]error{"bob": vocab.ErrClosed} })
 		if bob, cy := c.seat("bob"), c.seat("cy"); bob == first || cy != first {
 			c.Errorf("ann is in %s, bob in %s, cy in %s", first, bob, cy)
 		}
@@ -54,9 +54,9 @@ func TestQuickplayAvoidsAMatchThatRefuses(t *testing.T) {
 
 func TestQuickplayReportsWhyNoMatchStarts(t *testing.T) {
 	inCluster(t, "", func(c *testCluster) {
-		c.with(func() { c.refusal = admin.ErrFull })
+		c.with(func() { c.refusal = vocab.ErrFull })
 		in := SeatRequest{Game: "duel", Seats: openSeats, Player: "ann"}
-		if _, err := c.other.Seat(c.Context(), in); !errors.Is(err, admin.ErrFull) {
+		if _, err := c.other.Seat(c.Context(), in); !errors.Is(err, vocab.ErrFull) {
 			c.Errorf("got %v", err)
 		}
 		c.with(func() { c.refusal = nil })

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
@@ -17,11 +17,11 @@ type Answer struct {
 	Accept  bool     `json:"accept"`
 }
 
-// Answer accepts or declines a match. It does nothing unless a ready check awaits answers. Errors are admin.ErrTicket,
-// and admin.ErrInvalid for a player who is not in the ticket.
+// Answer accepts or declines a match. It does nothing unless a ready check awaits answers. Errors are vocab.ErrTicket,
+// and vocab.ErrInvalid for a player who is not in the ticket.
 func (c *Controller) Answer(ctx context.Context, in Answer) error {
 	if !lobby.ValidTicket(in.Ticket) {
-		return admin.ErrTicket
+		return vocab.ErrTicket
 	}
 	_, err := ask(ctx, c, answerMethod, in)
 	return err
@@ -35,7 +35,7 @@ func (t *term) answer(_ context.Context, in Answer) (out peers.Nothing, _ error)
 	members := x.Players()
 	for _, id := range in.Players {
 		if !slices.Contains(members, id) {
-			return out, fmt.Errorf("%w: player %q is not in the ticket", admin.ErrInvalid, id)
+			return out, fmt.Errorf("%w: player %q is not in the ticket", vocab.ErrInvalid, id)
 		}
 	}
 	if len(in.Players) == 0 {
@@ -47,7 +47,7 @@ func (t *term) answer(_ context.Context, in Answer) (out peers.Nothing, _ error)
 	var p *lobby.Proposal
 	t.match(func(m *lobby.Matcher) { p = m.Accept(t.now(), x.ID, in.Players) })
 	if p != nil {
-		t.c.count(func(k *admin.TicketCounters) { k.Accepted++ })
+		t.c.count(func(k *vocab.TicketCounters) { k.Accepted++ })
 		t.c.peers.Go(func() { t.start([]lobby.Proposal{*p}, accepted) })
 	}
 	return out, nil
@@ -60,7 +60,7 @@ func (t *term) decline(id string, players []string) error {
 	if cmd == nil {
 		return nil
 	}
-	t.c.count(func(k *admin.TicketCounters) { k.Declined++ })
+	t.c.count(func(k *vocab.TicketCounters) { k.Declined++ })
 	return t.commitMarks(*cmd)
 }
 
@@ -70,7 +70,7 @@ func (t *term) settleReadyChecks() {
 	var changed []string
 	t.match(func(m *lobby.Matcher) { lapsed, changed = m.Settle(t.now()) })
 	for _, cmd := range lapsed {
-		t.c.count(func(k *admin.TicketCounters) { k.Lapsed++ })
+		t.c.count(func(k *vocab.TicketCounters) { k.Lapsed++ })
 		t.c.peers.Go(func() { _ = t.commitMarks(cmd) }) // else the next leader asks again
 	}
 	t.wake(changed)

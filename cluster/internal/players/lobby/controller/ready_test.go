@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 const strictQueue = `{"queues":{"q":{"game":"duel","size":2,"teams":2,"ready_check":"1m","leaver_wait":["10m"]}}}`
@@ -110,7 +110,7 @@ func TestRefusedTicketBlocksNoSeat(t *testing.T) {
 			c.add(player)
 		}
 		match := c.await(c.add("d"), matchmaker.Assigned).Match
-		c.with(func() { c.byID[match].refuses = map[string]error{"kicked": admin.ErrClosed} })
+		c.with(func() { c.byID[match].refuses = map[string]error{"kicked": vocab.ErrClosed} })
 		kicked, ann, bob := c.add("kicked"), c.add("ann"), c.add("bob")
 		open := matchmaker.Backfill{Match: match, Game: "duel", Layout: []int{2, 2}, Open: []int{0, 2}}
 		fills := []lobby.Fill{{Queue: "q", Matches: []matchmaker.Backfill{open}}}

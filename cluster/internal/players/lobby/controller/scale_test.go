@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
@@ -185,7 +185,7 @@ func (w *scaleWorld) play(standing [][]*idleMatch) (f figures) {
 	const warmUp = 2 * time.Second
 	every := w.life / time.Duration(w.nodes*w.matches)
 	var players sync.WaitGroup
-	var before map[string]admin.ClusterCounters
+	var before map[string]vocab.ClusterCounters
 	count, first := int((warmUp+w.measure)/every), int(warmUp/every)
 	for i := range count {
 		if i == first {
@@ -260,10 +260,10 @@ func (w *scaleWorld) checkDirectory(n *scaleNode) {
 	}
 }
 
-func (w *scaleWorld) counters() map[string]admin.ClusterCounters {
-	all := map[string]admin.ClusterCounters{}
+func (w *scaleWorld) counters() map[string]vocab.ClusterCounters {
+	all := map[string]vocab.ClusterCounters{}
 	for id, n := range w.byID {
-		c := admin.ClusterCounters{
+		c := vocab.ClusterCounters{
 			Members: map[string]int{}, Gauges: map[string]int{}, Totals: map[string]uint64{}, Errors: map[string]uint64{},
 		}
 		n.peers.Count(&c)
@@ -275,7 +275,7 @@ func (w *scaleWorld) counters() map[string]admin.ClusterCounters {
 	return all
 }
 
-func (w *scaleWorld) compare(before, after map[string]admin.ClusterCounters, joins int) (f figures) {
+func (w *scaleWorld) compare(before, after map[string]vocab.ClusterCounters, joins int) (f figures) {
 	seconds, status := w.measure.Seconds(), w.all[0].Status()
 	plain := float64(w.nodes - len(status.Voters))
 	for id, c := range after {

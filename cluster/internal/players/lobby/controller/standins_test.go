@@ -9,9 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -20,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -177,21 +177,21 @@ func (h scaleHost) Made(match string) (sum [sha256.Size]byte, ok bool) {
 	return sum, h.n.Runs(match, 0)
 }
 
-func (h scaleHost) Loading(string, uint32, uint32, admin.MatchSpec) (game.Def, bool) {
+func (h scaleHost) Loading(string, uint32, uint32, vocab.MatchSpec) (game.Def, bool) {
 	return h.Games()[0], true
 }
 
-func (h scaleHost) Create(ctx context.Context, o failover.Order) (_ admin.Created, err error) {
+func (h scaleHost) Create(ctx context.Context, o failover.Order) (_ vocab.Created, err error) {
 	node := o.Node
 	if node == "" {
 		node, err = h.n.placement.Reserve(ctx, scheduler.Claim{Match: o.Match, Spec: o.Spec})
 	}
 	if err != nil {
-		return admin.Created{}, err
+		return vocab.Created{}, err
 	}
 	record, err := peers.Call(ctx, h.n.peers, node, createStandIn, o)
 	h.n.routes.Receive(node, record)
-	return admin.Created{ID: o.Match}, err
+	return vocab.Created{ID: o.Match}, err
 }
 
 func (n *scaleNode) create(_ context.Context, _ string, o failover.Order) ([]byte, error) {
@@ -226,7 +226,7 @@ func (n *scaleNode) reserve(match string, players ...string) (err error) {
 	n.with(func() {
 		m := n.matches[match]
 		if m.reserved = append(m.reserved, players...); len(m.reserved) > openSeats {
-			err = admin.ErrMatchFull
+			err = vocab.ErrMatchFull
 			n.world.t.Errorf("%s is overbooked: %v", match, m.reserved)
 		}
 	})

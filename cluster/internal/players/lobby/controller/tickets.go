@@ -11,10 +11,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 // Add asks for a ticket.
@@ -37,11 +37,11 @@ type Add struct {
 // retryWindow is how long after its creation a cancelled ticket's request counts as a retry, and not as a new one.
 const retryWindow = time.Minute
 
-// Add has a party look for a match. A repeat changes nothing. With admin.ErrPlayerBusy it says where a player waits
-// already. Other errors are admin.ErrInvalid, ErrKeyReused and ErrFull, and ErrUnreachable as for every request.
+// Add has a party look for a match. A repeat changes nothing. With vocab.ErrPlayerBusy it says where a player waits
+// already. Other errors are vocab.ErrInvalid, ErrKeyReused and ErrFull, and ErrUnreachable as for every request.
 func (c *Controller) Add(ctx context.Context, in Add) (busy *matchmaker.BusyError, err error) {
 	if busy, err = ask(ctx, c, addMethod, in); busy != nil {
-		err = fmt.Errorf("%w: %s in ticket %s of queue %s", admin.ErrPlayerBusy, busy.Player, busy.Ticket, busy.Queue)
+		err = fmt.Errorf("%w: %s in ticket %s of queue %s", vocab.ErrPlayerBusy, busy.Player, busy.Ticket, busy.Queue)
 	}
 	return busy, err
 }
@@ -71,12 +71,12 @@ func (t *term) add(ctx context.Context, in Add) (busy *matchmaker.BusyError, _ e
 	}
 	have := t.ticket(in.Ticket)
 	if have != nil && have.State == matchmaker.Assigned {
-		if _, err := t.c.router.Running(ctx, have.Match); errors.Is(err, admin.ErrNotFound) {
+		if _, err := t.c.router.Running(ctx, have.Match); errors.Is(err, vocab.ErrNotFound) {
 			x.Replaces = have.Match // the match is over, so the key is free
 		}
 	}
 	if err := t.check(x, r, rules); err != nil && (have == nil || x.Replaces != "") {
-		return nil, explained{err, admin.ErrInvalid}
+		return nil, explained{err, vocab.ErrInvalid}
 	}
 	x.MinClient = in.MinClients[x.Game]
 	result, err := t.commit(lobby.Command{Add: x, Request: in.ID})
@@ -145,8 +145,8 @@ func (t *term) check(x *lobby.Ticket, r matchmaker.Request, rules matchmaker.Que
 // apiError translates a refusal of the state.
 func apiError(refusal error) error {
 	for from, to := range map[error]error{
-		lobby.ErrKeyReused: admin.ErrKeyReused, matchmaker.ErrFull: admin.ErrFull, lobby.ErrNoSeat: admin.ErrFull,
-		matchmaker.ErrNotFound: admin.ErrTicket, matchmaker.ErrAssigned: admin.ErrAssigned,
+		lobby.ErrKeyReused: vocab.ErrKeyReused, matchmaker.ErrFull: vocab.ErrFull, lobby.ErrNoSeat: vocab.ErrFull,
+		matchmaker.ErrNotFound: vocab.ErrTicket, matchmaker.ErrAssigned: vocab.ErrAssigned,
 	} {
 		if errors.Is(refusal, from) {
 			return explained{refusal, to}
@@ -155,13 +155,13 @@ func apiError(refusal error) error {
 	return refusal
 }
 
-// Remove cancels a ticket that has no match yet. Errors are admin.ErrTicket and admin.ErrAssigned.
+// Remove cancels a ticket that has no match yet. Errors are vocab.ErrTicket and vocab.ErrAssigned.
 func (c *Controller) Remove(ctx context.Context, ticket string) error { return c.Quit(ctx, ticket, "") }
 
 // Quit is Remove at the request of one of the ticket's players. During a ready check, that player declines.
 func (c *Controller) Quit(ctx context.Context, ticket, player string) error {
 	if !lobby.ValidTicket(ticket) {
-		return admin.ErrTicket
+		return vocab.ErrTicket
 	}
 	_, err := ask(ctx, c, cancelMethod, cancelRequest{ticket, peers.NewID(""), player})
 	return err
@@ -219,7 +219,7 @@ func (t *term) read(id, watcher string) (*lobby.Ticket, error) {
 	if x := t.watch(id, watcher); x != nil {
 		return x, nil
 	}
-	return nil, admin.ErrTicket
+	return nil, vocab.ErrTicket
 }
 
 // watch is ticket, and notes such a watcher.
@@ -265,7 +265,7 @@ func (t *term) get(_ context.Context, from, id string) (out Ticket, err error) {
 	return out, nil
 }
 
-// WaitingIn returns the ticket in which a player waits under one of their ids, or admin.ErrTicket.
+// WaitingIn returns the ticket in which a player waits under one of their ids, or vocab.ErrTicket.
 func (c *Controller) WaitingIn(ctx context.Context, ids []string) (Ticket, error) {
 	return ask(ctx, c, waitingMethod, ids)
 }
@@ -276,7 +276,7 @@ func (t *term) waitingIn(ctx context.Context, ids []string) (Ticket, error) {
 			return t.get(ctx, "", x.ID)
 		}
 	}
-	return Ticket{}, admin.ErrTicket
+	return Ticket{}, vocab.ErrTicket
 }
 
 // Prove is lobby.Matcher.Prove. It is safe to repeat.
@@ -289,10 +289,10 @@ func (t *term) prove(_ context.Context, p lobby.Proof) (arrived int64, _ error) 
 	return arrived, nil
 }
 
-// Explain says why a ticket waits. The error for an unknown ticket is admin.ErrTicket.
+// Explain says why a ticket waits. The error for an unknown ticket is vocab.ErrTicket.
 func (c *Controller) Explain(ctx context.Context, ticket string) (matchmaker.Explanation, error) {
 	if !lobby.ValidTicket(ticket) {
-		return matchmaker.Explanation{}, admin.ErrTicket
+		return matchmaker.Explanation{}, vocab.ErrTicket
 	}
 	return ask(ctx, c, explainMethod, ticket)
 }

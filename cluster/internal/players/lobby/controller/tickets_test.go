@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 )
 
 const duelQueue = `{"queues":{"q":{"game":"duel","size":2,"teams":2,"timeout":"1m","tick_hz":10}}}`
@@ -57,7 +57,7 @@ func TestTicketsBecomeAMatch(t *testing.T) {
 			s.Labels[LayoutLabel] != "1,1" || !maps.Equal(m.seats, map[string]string{"ann": ann, "bob": bob}) {
 			c.Errorf("match %+v", m)
 		}
-		if err := c.other.Remove(c.Context(), ann); !errors.Is(err, admin.ErrAssigned) {
+		if err := c.other.Remove(c.Context(), ann); !errors.Is(err, vocab.ErrAssigned) {
 			c.Errorf("cancelling an assigned ticket: %v", err)
 		}
 		if again := c.await(c.add("ann"), matchmaker.Assigned); again.Match != m.Match {
@@ -74,17 +74,17 @@ func TestTicketRefusals(t *testing.T) {
 		large := ticketOf("cy", "cy")
 		large.Request.Size = 4
 		for want, in := range map[error]Add{
-			admin.ErrPlayerBusy: ticketOf("ann", "second"), admin.ErrKeyReused: ticketOf("bob", "ann"),
-			admin.ErrInvalid: large,
+			vocab.ErrPlayerBusy: ticketOf("ann", "second"), vocab.ErrKeyReused: ticketOf("bob", "ann"),
+			vocab.ErrInvalid: large,
 		} {
 			busy, err := c.other.Add(c.Context(), in)
-			if !errors.Is(err, want) || errors.Is(want, admin.ErrPlayerBusy) && busy.Ticket != ann {
+			if !errors.Is(err, want) || errors.Is(want, vocab.ErrPlayerBusy) && busy.Ticket != ann {
 				c.Errorf("got %v and %+v, want %v", err, busy, want)
 			}
 		}
 		c.must(c.other.Remove(c.Context(), ann))
 		c.await(c.add("bob"), matchmaker.Waiting)
-		if _, err := c.other.Ticket(c.Context(), ann, 0); !errors.Is(err, admin.ErrTicket) || c.running() != nil {
+		if _, err := c.other.Ticket(c.Context(), ann, 0); !errors.Is(err, vocab.ErrTicket) || c.running() != nil {
 			c.Errorf("the cancelled ticket: %v, and the matches %+v", err, c.running())
 		}
 	})
@@ -93,7 +93,7 @@ func TestTicketRefusals(t *testing.T) {
 func TestTicketsWaitUntilTheirMatchCanStart(t *testing.T) {
 	for name, block := range map[string]func(f *fakeMatches){
 		"a player is in another match": func(f *fakeMatches) { f.playing = []string{"bob"} },
-		"no node has room":             func(f *fakeMatches) { f.refusal = admin.ErrFull },
+		"no node has room":             func(f *fakeMatches) { f.refusal = vocab.ErrFull },
 	} {
 		t.Run(name, func(t *testing.T) {
 			inCluster(t, duelQueue, func(c *testCluster) {
@@ -175,7 +175,7 @@ func TestRetryDoesNotUndoACancellation(t *testing.T) {
 	inCluster(t, duelQueue, func(c *testCluster) {
 		ann := c.add("ann")
 		c.must(c.other.Remove(c.Context(), ann))
-		if _, err := c.other.Ticket(c.Context(), c.add("ann"), 0); !errors.Is(err, admin.ErrTicket) {
+		if _, err := c.other.Ticket(c.Context(), c.add("ann"), 0); !errors.Is(err, vocab.ErrTicket) {
 			c.Errorf("after a late retry: %v", err)
 		}
 		time.Sleep(retryWindow)
@@ -204,7 +204,7 @@ func TestOnlyPresentPlayersAreMatched(t *testing.T) {
 		}
 		c.await(ghost, matchmaker.Waiting)
 		time.Sleep(lobby.AbandonAfter - 10*time.Second)
-		if _, err := c.other.Ticket(c.Context(), ghost, 0); !errors.Is(err, admin.ErrTicket) {
+		if _, err := c.other.Ticket(c.Context(), ghost, 0); !errors.Is(err, vocab.ErrTicket) {
 			c.Errorf("the abandoned ticket: %v", err)
 		}
 	})

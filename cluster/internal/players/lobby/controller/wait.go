@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 )
 
@@ -233,7 +233,7 @@ func (t *term) finalsSince(ctx context.Context, from string, in finalsRequest) (
 		case <-t.ctx.Done():
 			return got, errNotLeader
 		case <-ctx.Done():
-			return got, admin.ErrUnreachable
+			return got, vocab.ErrUnreachable
 		}
 	}
 }

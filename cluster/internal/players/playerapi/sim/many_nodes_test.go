@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -121,7 +121,7 @@ func TestSimNewMatchesAmongManyNodes(t *testing.T) {
 			all.Go(func() {
 				id := rooms.NewID()
 				if _, err := at.Failover.CreateOn(ctx, at.ID, failover.Order{Match: id,
-					Spec: admin.MatchSpec{}}); err != nil {
+					Spec: vocab.MatchSpec{}}); err != nil {
 					w.Fail("create: %v", err)
 				}
 				time.Sleep(3 * time.Millisecond)

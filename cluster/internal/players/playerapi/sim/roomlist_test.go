@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
@@ -41,7 +41,7 @@ func TestSimListOfRoomsCostsItsPage(t *testing.T) {
 		var want []string
 		for i := range 6 * nodes {
 			n, id := w.Nodes[i%nodes], rooms.NewID()
-			order := failover.Order{Match: id, Spec: admin.MatchSpec{Labels: map[string]string{"room": "public"}}}
+			order := failover.Order{Match: id, Spec: vocab.MatchSpec{Labels: map[string]string{"room": "public"}}}
 			if _, err := n.Failover.CreateOn(context.Background(), n.ID, order); err != nil {
 				w.T.Fatal(err)
 			}

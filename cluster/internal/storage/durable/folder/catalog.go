@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -67,13 +67,13 @@ func (s *Store) Find(ctx context.Context, key string) (asleep bool, err error) {
 	}
 	held, asleep := s.Holds(id)
 	if !held {
-		return false, admin.ErrNotFound
+		return false, vocab.ErrNotFound
 	}
 	return asleep, nil
 }
 
 // List implements storage.Store.
-func (s *Store) List(_ context.Context, q storage.Query) (list []admin.Match, _ error) {
+func (s *Store) List(_ context.Context, q storage.Query) (list []vocab.Match, _ error) {
 	var ids []string
 	s.mu.Lock()
 	for id := range s.asleep {
@@ -100,7 +100,7 @@ func (s *Store) List(_ context.Context, q storage.Query) (list []admin.Match, _ 
 }
 
 // describe returns what lists show of a match that sleeps or runs.
-func (s *Store) describe(id string) (m admin.Match, ok bool) {
+func (s *Store) describe(id string) (m vocab.Match, ok bool) {
 	s.mu.Lock()
 	z, k := s.asleep[id], s.files[id]
 	if z != nil {
@@ -115,7 +115,7 @@ func (s *Store) describe(id string) (m admin.Match, ok bool) {
 }
 
 // Seated implements storage.Store.
-func (s *Store) Seated(_ context.Context, ids []string) (list []admin.Match, _ error) {
+func (s *Store) Seated(_ context.Context, ids []string) (list []vocab.Match, _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, player := range ids {
@@ -140,7 +140,7 @@ func (s *Store) CountWorlds(context.Context) (int, error) {
 }
 
 // AddWorld implements storage.Store. Only a single node keeps worlds in its folder, so it starts the world at once.
-func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
+func (s *Store) AddWorld(ctx context.Context, id string, spec vocab.MatchSpec) error {
 	if s.cfg.Router.Directory().Named(names.PrefixOf(id)) != "" {
 		return nil
 	}
@@ -167,14 +167,14 @@ func (s *Store) ImportWorld(_ context.Context, f *matchfile.File) (created bool,
 func (s *Store) Read(_ context.Context, id string) (x storage.Stored, err error) {
 	var known bool
 	if x.Match, known = s.describe(id); !known {
-		return x, admin.ErrNotFound
+		return x, vocab.ErrNotFound
 	}
 	x.File, x.Bytes, err = s.Peek(id)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
-		return x, admin.ErrNotFound
+		return x, vocab.ErrNotFound
 	case err != nil && x.Bytes == nil:
-		return x, fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
+		return x, fmt.Errorf("%w: %w", vocab.ErrUnreachable, err)
 	case err != nil:
 		x.File = matchfile.Unreadable(fmt.Errorf("its file is unreadable: %w", err))
 	}

@@ -22,8 +22,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/inquiry"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -151,7 +151,7 @@ func (s *Store) waitingLocked() (n int) {
 }
 
 // Tally implements storage.Store.
-func (s *Store) Tally(k *admin.Counters) {
+func (s *Store) Tally(k *vocab.Counters) {
 	k.Stored = map[string]int{"parked": 0, "abandoned": 0}
 	s.mu.Lock()
 	defer s.mu.Unlock()

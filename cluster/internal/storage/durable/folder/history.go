@@ -13,9 +13,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 )
 
@@ -58,7 +58,7 @@ func unreachable(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
+	return fmt.Errorf("%w: %w", vocab.ErrUnreachable, err)
 }
 
 // ReadHistory implements storage.Histories.

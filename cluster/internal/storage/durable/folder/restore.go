@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
@@ -48,7 +48,7 @@ func (s *Store) Restore() (keyed []results.Result) {
 		defer mu.Unlock()
 		if f.Key != nil {
 			keyed = append(keyed,
-				results.Result{Match: admin.Match{ID: id, Started: f.Match.Started}, Key: f.Key, Spec: sum[:]})
+				results.Result{Match: vocab.Match{ID: id, Started: f.Match.Started}, Key: f.Key, Spec: sum[:]})
 		}
 		if err == nil && asleep && (def.Version != f.Header.Version || f.Reverted) {
 			outdated = append(outdated, id)
@@ -82,7 +82,7 @@ func (s *Store) Restore() (keyed []results.Result) {
 
 // restore deals with one file, and returns what it holds, or nil.
 func (s *Store) restore(id string) *matchfile.File {
-	return s.restoreFile(id, s.load(id, nil, admin.Match{}))
+	return s.restoreFile(id, s.load(id, nil, vocab.Match{}))
 }
 
 func (s *Store) restoreFile(id string, f *matchfile.File) *matchfile.File {
@@ -154,7 +154,7 @@ func (s *Store) announce(id string, f *matchfile.File) {
 // load reads the file of a match, unless image is given. known is what was known of the match before. It returns nil
 // if the match is gone for good, and has then reported it as lost. A file that is not damaged stays where it is, even
 // if it is Unreadable.
-func (s *Store) load(id string, image []byte, known admin.Match) *matchfile.File {
+func (s *Store) load(id string, image []byte, known vocab.Match) *matchfile.File {
 	var err error
 	if image == nil {
 		image, err = s.readLog(id)
@@ -199,7 +199,7 @@ func (s *Store) resolveUnknown(id string) {
 		if !s.isUnknown(id) || s.isStopped() {
 			return
 		}
-		f := s.load(id, nil, admin.Match{})
+		f := s.load(id, nil, vocab.Match{})
 		if f == nil || f.Status != "" {
 			s.restoreFile(id, f)
 		} else if taken, _ := s.cfg.Inquiry.Ask(s.life, id, nil); !taken {

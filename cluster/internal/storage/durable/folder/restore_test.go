@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -33,7 +33,7 @@ func TestInterruptedReplacement(t *testing.T) {
 		err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, file(7), 0o600),
 			os.WriteFile(path+disk.NewSuffix, next[:size], 0o600))
 		ids, _ := IDs(s.cfg.Data)
-		got := s.load("m1", nil, admin.Match{})
+		got := s.load("m1", nil, vocab.Match{})
 		if left, _ := filepath.Glob(path + "*"); err != nil || got.Tick != want || len(left) != 1 || len(ids) != 1 {
 			t.Errorf("new file of %d bytes: tick %d, files %v, ids %v, %v", size, got.Tick, left, ids, err)
 		}

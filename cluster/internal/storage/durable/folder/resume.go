@@ -8,9 +8,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/game/loop"
@@ -91,7 +91,7 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 	switch {
 	case err == nil:
 		s.cfg.Log.Log(s.life, level, event, "match", id, "epoch", m.Config().Epoch, "tick", tick)
-	case !errors.Is(err, admin.ErrUnreachable) && !s.isStopped():
+	case !errors.Is(err, vocab.ErrUnreachable) && !s.isStopped():
 		err = matchfile.Unloadable{Cause: err}
 	}
 	return m, tick, err
@@ -120,7 +120,7 @@ func (s *Store) start(cfg loop.Config, core *loop.Core, f *matchfile.File) (*hos
 	marker.Status, marker.Time, marker.Members, marker.Match.Epoch = matchfile.Marker, time.Now(), nil, cfg.Epoch
 	if disk.ReplaceBytes(path, matchfile.AppendMarker(nil, &marker)) != nil {
 		if err := disk.RemoveLog(path); err != nil { // which works on a full disk
-			return nil, fmt.Errorf("%w: %w", admin.ErrUnreachable, err)
+			return nil, fmt.Errorf("%w: %w", vocab.ErrUnreachable, err)
 		}
 	}
 	m, err := s.cfg.Failover.Resume(cfg, core, host.Origin{Spec: f.Spec, Key: f.Key})

@@ -5,9 +5,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 )
@@ -62,13 +62,13 @@ func (s *Store) halt(ctx context.Context, id string) (*sleeper, error) {
 		switch {
 		case z != nil:
 		case k == nil:
-			return nil, admin.ErrNotFound
+			return nil, vocab.ErrNotFound
 		case k.writer != nil:
 			k.writer.halted.Store(true)
 			_ = k.match.Load().Sync() // only so that an idle match takes a step
 		}
 	}
-	return nil, admin.ErrBusy
+	return nil, vocab.ErrBusy
 }
 
 // rewrite replaces the file of a sleeper that is busy.

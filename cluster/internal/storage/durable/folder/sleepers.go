@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -17,7 +17,7 @@ type sleeper struct {
 	term uint32 // static; see keeper.term
 
 	// guarded by Store.mu
-	summary []byte   // admin.Match as JSON, which is smaller
+	summary []byte   // vocab.Match as JSON, which is smaller
 	players []string // who have seats
 	timer   *time.Timer
 	busy    chan struct{} // while it falls asleep, wakes or is rewritten; closed afterwards
@@ -25,7 +25,7 @@ type sleeper struct {
 	problem error         // why it cannot be loaded; see keepUnloadable
 }
 
-func newSleeper(m admin.Match) *sleeper {
+func newSleeper(m vocab.Match) *sleeper {
 	m.Protected, m.Unprotected = true, ""
 	z := &sleeper{term: m.Epoch, summary: summarize(m)}
 	for _, p := range m.Roster {
@@ -35,14 +35,14 @@ func newSleeper(m admin.Match) *sleeper {
 }
 
 // summarize returns what lists show of a sleeping match.
-func summarize(m admin.Match) []byte {
+func summarize(m vocab.Match) []byte {
 	m.Roster, m.Rounds, m.TickMS, m.TickMaxMS, m.Sleeping = nil, nil, 0, 0, true
 	b, _ := json.Marshal(m) // plain data, and JSON that was validated
 	return b
 }
 
 // match returns the summary. The caller holds Store.mu, or has set busy.
-func (z *sleeper) match() (m admin.Match) {
+func (z *sleeper) match() (m vocab.Match) {
 	_ = json.Unmarshal(z.summary, &m) // summarize encoded it
 	return m
 }
@@ -82,7 +82,7 @@ func (s *Store) restoreSleeper(id string, f *matchfile.File) {
 // recoverWorld lets a world whose game logic has failed continue from its file, when somebody asks for it.
 func (s *Store) recoverWorld(id string) {
 	s.cfg.Sleep.Fail(id)
-	if f := s.load(id, nil, admin.Match{}); f != nil {
+	if f := s.load(id, nil, vocab.Match{}); f != nil {
 		s.restoreSleeper(id, f)
 	}
 }

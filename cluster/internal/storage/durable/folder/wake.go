@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -37,7 +37,7 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 		return directory.Record{}, err
 	}
 	if held, _ := s.Holds(match); !held || s.cfg.Router.Elsewhere(match) {
-		return directory.Record{}, admin.ErrNotFound
+		return directory.Record{}, vocab.ErrNotFound
 	}
 	if err := s.wake(ctx, match, false); err != nil {
 		return directory.Record{}, err
@@ -45,7 +45,7 @@ func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) 
 	if rec, ok := s.cfg.Router.Record(match); ok && rec.Live() {
 		return rec, nil
 	}
-	return directory.Record{}, admin.ErrNotFound
+	return directory.Record{}, vocab.ErrNotFound
 }
 
 // wake continues a match if it sleeps, and returns when it runs or has been given up.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 )
 
@@ -115,7 +115,7 @@ func (b *batcher) call(node string, questions []question) []claim {
 // handleClaim says what this node knows of some matches.
 func (in *Inquiry) handleClaim(_ context.Context, from string, q question) (claim, error) {
 	if !in.files.Restored() {
-		return claim{}, admin.ErrBusy
+		return claim{}, vocab.ErrBusy
 	}
 	common, forgotten := claim{Node: in.cfg.Peers.ID(), Folder: in.roster.own()}, in.cfg.Results.ForgottenUntil()
 	common.Awaiting, common.Parked = in.roster.misses()

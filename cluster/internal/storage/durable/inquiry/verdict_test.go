@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 )
 
@@ -91,7 +91,7 @@ func TestJudge(t *testing.T) {
 	} {
 		c.e.complete, c.e.patience, c.e.missed = true, absencePatience, cmp.Or(c.e.missed, c.e.waited)
 		c.e.file = &matchfile.Description{
-			Status: c.status, Nodes: 3, Members: []string{"fs", "fw"}, Match: admin.Match{Epoch: 3, Standby: "s",
+			Status: c.status, Nodes: 3, Members: []string{"fs", "fw"}, Match: vocab.Match{Epoch: 3, Standby: "s",
 				Witness: "w"},
 		}
 		if got := judge(c.e); got != c.want {

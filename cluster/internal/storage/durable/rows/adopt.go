@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/folder"
@@ -71,7 +71,7 @@ func (s *Store) Adopt(id string, f *matchfile.File) bool {
 	defer s.mu.Unlock()
 	s.late[id] = &lateWrite{inFile: true, write: func(ctx context.Context) error {
 		if s.cfg.Database.Down() {
-			return admin.ErrUnreachable
+			return vocab.ErrUnreachable
 		}
 		f, file, err := s.cfg.Folder.Peek(id)
 		if errors.Is(err, fs.ErrNotExist) || err == nil && !belongsInStore(f) {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -24,14 +24,14 @@ func (s *Store) find(ctx context.Context, key string) (row *store.Match, err err
 	case s.waits(key):
 		return nil, peers.Unavailable("the match is being written to the store")
 	case s.unused.Load(), names.IsPlainPrefix(key) && !s.namedSleep():
-		return nil, admin.ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		row, err = db.FindMatch(ctx, key)
 		return err
 	})
 	if err == nil && row == nil {
-		return nil, admin.ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	return row, err
 }
@@ -42,7 +42,7 @@ func (s *Store) read(ctx context.Context, id string) (row *store.Match, err erro
 		return err
 	})
 	if err == nil && row == nil {
-		return nil, admin.ErrNotFound
+		return nil, vocab.ErrNotFound
 	}
 	return row, err
 }
@@ -56,7 +56,7 @@ func (s *Store) list(ctx context.Context, q store.MatchQuery) (list []store.Matc
 }
 
 // describe is summaryOf with the nodes of a match that runs. The rest is as of its last checkpoint.
-func (s *Store) describe(row *store.Match) admin.Match {
+func (s *Store) describe(row *store.Match) vocab.Match {
 	m := summaryOf(row)
 	if row.Asleep {
 		return m
@@ -80,7 +80,7 @@ func (s *Store) Find(ctx context.Context, key string) (asleep bool, err error) {
 }
 
 // List implements storage.Store.
-func (s *Store) List(ctx context.Context, q storage.Query) (found []admin.Match, err error) {
+func (s *Store) List(ctx context.Context, q storage.Query) (found []vocab.Match, err error) {
 	in := store.MatchQuery{After: q.After, Limit: q.Limit, Game: q.Game, Asleep: !q.Worlds, Worlds: q.Worlds}
 	for more := !s.unused.Load(); more && len(found) < q.Limit; in.Limit = 1000 {
 		list, err := s.list(ctx, in)
@@ -100,7 +100,7 @@ func (s *Store) List(ctx context.Context, q storage.Query) (found []admin.Match,
 }
 
 // Seated implements storage.Store.
-func (s *Store) Seated(ctx context.Context, ids []string) (seated []admin.Match, err error) {
+func (s *Store) Seated(ctx context.Context, ids []string) (seated []vocab.Match, err error) {
 	if s.unused.Load() {
 		return nil, nil
 	}
@@ -140,9 +140,9 @@ func (s *Store) CountWorlds(ctx context.Context) (count int, err error) {
 
 // AddWorld implements storage.Store. The database's unique index decides between nodes. The world starts when it is
 // first woken.
-func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error {
+func (s *Store) AddWorld(ctx context.Context, id string, spec vocab.MatchSpec) error {
 	now := time.Now()
-	d := matchfile.Description{Status: matchfile.Marker, Time: now, Spec: spec, Match: admin.Match{
+	d := matchfile.Description{Status: matchfile.Marker, Time: now, Spec: spec, Match: vocab.Match{
 		ID: id, Game: spec.Game, Name: spec.Name, World: true, State: "waiting", Seats: spec.Seats, Labels: spec.Labels,
 		Started: now.UTC().Round(time.Millisecond),
 	}}
@@ -150,7 +150,7 @@ func (s *Store) AddWorld(ctx context.Context, id string, spec admin.MatchSpec) e
 	return err
 }
 
-// SetRegion says where a match wakes from now on. The error for one without a row is admin.ErrNotFound.
+// SetRegion says where a match wakes from now on. The error for one without a row is vocab.ErrNotFound.
 func (s *Store) SetRegion(ctx context.Context, id, region string) error {
 	var found bool
 	err := s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
@@ -158,7 +158,7 @@ func (s *Store) SetRegion(ctx context.Context, id, region string) error {
 		return err
 	})
 	if err == nil && !found {
-		return admin.ErrNotFound
+		return vocab.ErrNotFound
 	}
 	return err
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -186,7 +186,7 @@ func (s *Store) upgrade(id string) error {
 		return err
 	}
 	if f.Match.Version != f.Header.Version && !s.cfg.RememberVersion(s.life, s, &earlier) {
-		return admin.ErrUnreachable
+		return vocab.ErrUnreachable
 	}
 	row.Version, row.Summary = f.Match.Version, checkpointOf(&f.Description, nil).Summary
 	return s.transfer(s.life, len(row.State), func(ctx context.Context, db *store.Store) error {

@@ -3,8 +3,8 @@ package rows
 import (
 	"context"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
@@ -37,7 +37,7 @@ func (s *Store) repeatEnd(ctx context.Context, row *store.Match) (ended bool, er
 	case !taken || known && rec.Live():
 		return false, nil
 	case unsure: // taken may mean that it runs, and its record is on its way
-		return false, admin.ErrUnreachable
+		return false, vocab.ErrUnreachable
 	}
 	return s.endRow(ctx, row.ID, row.FencingToken)
 }

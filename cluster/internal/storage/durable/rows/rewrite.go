@@ -5,8 +5,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -29,7 +29,7 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 		return err
 	})
 	if err != nil || seized.FencingToken == 0 {
-		return cmp.Or(err, admin.ErrBusy)
+		return cmp.Or(err, vocab.ErrBusy)
 	}
 	s.askForCheckpoint(ctx, id) // which is refused, and so stops the world
 	x, err := s.rewritten(ctx, seized, change)
@@ -44,7 +44,7 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 		}, nil)
 	}
 	if err != nil || !written {
-		return cmp.Or(err, admin.ErrBusy)
+		return cmp.Or(err, vocab.ErrBusy)
 	}
 	s.cfg.Host.ForgetStopped(ctx, id)
 	return nil

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
@@ -47,7 +47,7 @@ func checkpointOf(d *matchfile.Description, file []byte) *store.Checkpoint {
 }
 
 // summaryOf returns what lists show of a row.
-func summaryOf(row *store.Match) (m admin.Match) {
+func summaryOf(row *store.Match) (m vocab.Match) {
 	_ = json.Unmarshal([]byte(row.Summary), &m) // without it only the id is shown
 	m.ID, m.Sleeping, m.Region = row.ID, row.Asleep, row.Region
 	return m

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -110,7 +110,7 @@ func (s *Store) Close(context.Context) {
 }
 
 // Tally implements storage.Store.
-func (s *Store) Tally(k *admin.Counters) {
+func (s *Store) Tally(k *vocab.Counters) {
 	k.Checkpoints = map[string]uint64{"stored": s.stored.Load(), "failed": s.failed.Load(), "fenced": s.fenced.Load()}
 	k.Claims = map[string]uint64{"woken": s.woken.Load(), "revived": s.revived.Load()}
 }

@@ -8,11 +8,11 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
@@ -88,7 +88,7 @@ func (s *Store) endFlight(all *flights) {
 // Wake implements storage.Store. It also returns the record of a match that another node has just woken.
 func (s *Store) Wake(ctx context.Context, key string) (directory.Record, error) {
 	if s.unused.Load() && !s.waits(key) {
-		return directory.Record{}, admin.ErrNotFound
+		return directory.Record{}, vocab.ErrNotFound
 	}
 	return s.share(ctx, &s.lookups, key, func(ctx context.Context) (rec directory.Record, err error) {
 		var match string
@@ -146,7 +146,7 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 	for try := 1; ; try++ {
 		rec, err := s.placeOnce(ctx, row, unasked)
 		switch {
-		case !errors.Is(err, admin.ErrDraining) && !errors.Is(err, admin.ErrFull):
+		case !errors.Is(err, vocab.ErrDraining) && !errors.Is(err, vocab.ErrFull):
 			return rec, err
 		case !memory.IsShort(err) || try == scheduler.Placements:
 			return rec, scheduler.WakeError(err)
@@ -154,14 +154,14 @@ func (s *Store) place(ctx context.Context, row *store.Match, unasked bool) (dire
 	}
 }
 
-// placeOnce fails with admin.ErrDraining or admin.ErrFull only if the chosen node has refused the match after all.
+// placeOnce fails with vocab.ErrDraining or vocab.ErrFull only if the chosen node has refused the match after all.
 func (s *Store) placeOnce(ctx context.Context, row *store.Match, unasked bool) (rec directory.Record, err error) {
 	m := summaryOf(row)
 	claim := scheduler.WakeClaim(row.ID, m, scheduler.Owed(ctx) || !row.Asleep)
 	claim.Spec.Game, claim.Regions = row.Game, s.cfg.Peers.Near(row.Region)
 	rules := scheduler.Rules{Game: row.Game, Version: row.Version, Rollback: m.Rollback}
 	node, err := s.cfg.Scheduler.ReserveWith(ctx, claim, rules)
-	if errors.Is(err, admin.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
+	if errors.Is(err, vocab.ErrFull) && !memory.IsShort(err) { // the row may also have an earlier version's state
 		rules.Version = 0
 		node, err = s.cfg.Scheduler.ReserveWith(ctx, claim, rules)
 	}
@@ -265,7 +265,7 @@ func (s *Store) claim(ctx context.Context, in continueRequest) (err error) {
 	cfg.Revived = core != nil && (!row.Asleep || f.Status == matchfile.Running || f.Status == matchfile.GivenUp)
 	origin := host.Origin{Spec: f.Spec, Key: f.Key}
 	if s.stopped.Load() {
-		return admin.ErrDraining
+		return vocab.ErrDraining
 	}
 	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		origin.FencingToken, err = db.ClaimMatch(ctx, row, cfg.Epoch)
@@ -296,8 +296,8 @@ func (s *Store) launch(cfg loop.Config, core *loop.Core, origin host.Origin, in 
 		return nil
 	}
 	s.cfg.Sleep.ClearUnasked(cfg.ID)
-	busy := errors.Is(err, admin.ErrUnreachable) || errors.Is(err, admin.ErrDraining) ||
-		errors.Is(err, admin.ErrFull) || errors.Is(err, netcode.ErrFull) || errors.Is(err, netcode.ErrDraining)
+	busy := errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, vocab.ErrDraining) ||
+		errors.Is(err, vocab.ErrFull) || errors.Is(err, netcode.ErrFull) || errors.Is(err, netcode.ErrDraining)
 	s.deliver(cfg.ID, func(ctx context.Context) (failed error) {
 		if err == nil || core == nil && !busy { // its game no longer sleeps, or refuses the settings of a new world
 			_, failed = s.endRow(ctx, cfg.ID, origin.FencingToken)

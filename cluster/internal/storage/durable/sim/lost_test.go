@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
@@ -20,7 +20,7 @@ func wantOutcomeEverywhere(w *simtest.DiskWorld, m *simtest.Match, want string) 
 		if status != http.StatusOK || got["outcome"] != want {
 			w.Fail("%s answers %d with the outcome %v, want %s", n.Name, status, got["outcome"], want)
 		}
-		list, _, _ := n.Results.Results(context.Background(), admin.ResultQuery{Limit: 100})
+		list, _, _ := n.Results.Results(context.Background(), vocab.ResultQuery{Limit: 100})
 		if len(list) != 1 || list[0].Outcome != want {
 			w.Fail("%s lists %+v, want %s", n.Name, list, want)
 		}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 )
@@ -53,5 +53,5 @@ func (n *Node) RememberVersion(ctx context.Context, in Histories, f *matchfile.F
 	if err != nil {
 		n.Log.Warn("cannot add the state before a change of version to the world's history", "match", id, "err", err)
 	}
-	return !errors.Is(err, admin.ErrUnreachable)
+	return !errors.Is(err, vocab.ErrUnreachable)
 }

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
@@ -21,7 +21,7 @@ import (
 )
 
 // Store is a place for matches. Its methods may be called from any goroutine. A key is the id of a match, or the prefix
-// of a name or a room. Errors are admin.ErrNotFound if the store has no such match, and otherwise admin.ErrUnreachable.
+// of a name or a room. Errors are vocab.ErrNotFound if the store has no such match, and otherwise vocab.ErrUnreachable.
 type Store interface {
 	Histories
 
@@ -29,7 +29,7 @@ type Store interface {
 	// runs, unless another store has taken it. It returns nil if this one does not take it.
 	Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match) host.Keeper)
 	// AddWorld creates a world, unless the store has one of its name. Calls for one name must not overlap on a node.
-	AddWorld(ctx context.Context, id string, spec admin.MatchSpec) error
+	AddWorld(ctx context.Context, id string, spec vocab.MatchSpec) error
 	// ImportWorld is AddWorld for a world that sleeps in a file with one state. It reports whether it has created it.
 	ImportWorld(ctx context.Context, f *matchfile.File) (created bool, err error)
 
@@ -42,22 +42,22 @@ type Store interface {
 	// of the game can load it.
 	Wake(ctx context.Context, key string) (directory.Record, error)
 	// List returns matches in the order of their ids, without their rosters.
-	List(ctx context.Context, q Query) ([]admin.Match, error)
+	List(ctx context.Context, q Query) ([]vocab.Match, error)
 	// Seated returns the sleeping matches in which any of a player's ids has a seat.
-	Seated(ctx context.Context, ids []string) ([]admin.Match, error)
+	Seated(ctx context.Context, ids []string) ([]vocab.Match, error)
 	// CountWorlds returns about how many worlds there are.
 	CountWorlds(ctx context.Context) (int, error)
 	// Read returns the last stored state of a match.
 	Read(ctx context.Context, id string) (Stored, error)
 	// Rewrite stops a world if it runs, and replaces what is stored of it. Afterwards the world continues soon, also
-	// after an error. That may be admin.ErrBusy, or the one of change.
+	// after an error. That may be vocab.ErrBusy, or the one of change.
 	Rewrite(ctx context.Context, id string, change Change) error
 	// Delete ends a world that runs nowhere, or loses a match that cannot be loaded. It reports whether there was one.
 	// For a world it runs no game logic, which may be why an operator deletes it.
 	Delete(ctx context.Context, id string) bool
 
 	// Tally adds to the counters of host.Tally.
-	Tally(k *admin.Counters)
+	Tally(k *vocab.Counters)
 	// Stop keeps matches from waking, continuing or being lost from now on.
 	Stop()
 	// Close waits until the matches, which must have been told to stop, are stored, and ends the store's goroutines.
@@ -69,13 +69,13 @@ type Store interface {
 
 // Query selects stored matches.
 type Query struct {
-	admin.MatchQuery
+	vocab.MatchQuery
 	Worlds bool // all worlds, awake or not, instead of all matches that sleep
 }
 
 // Stored is a match as Store.Read finds it.
 type Stored struct {
-	Match admin.Match
+	Match vocab.Match
 	File  *matchfile.File // as this node's games would continue it; Unreadable if it is damaged
 	Bytes []byte          // that File was decoded from
 }

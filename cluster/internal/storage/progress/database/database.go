@@ -28,7 +28,7 @@ const (
 	startTimeout = 8 * time.Second // after which a starting node goes on without the database
 )
 
-// ErrDown is an admin.ErrUnreachable that hides the database's own errors from players.
+// ErrDown is an vocab.ErrUnreachable that hides the database's own errors from players.
 var ErrDown = peers.Unavailable("the store is unavailable")
 
 // Config is what a DB is made from.

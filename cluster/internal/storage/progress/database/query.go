@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
@@ -107,7 +107,7 @@ func (db *DB) outcome(ctx context.Context, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, store.ErrCursor):
-		return fmt.Errorf("%w: %w", admin.ErrInvalid, err)
+		return fmt.Errorf("%w: %w", vocab.ErrInvalid, err)
 	case ctx.Err() == nil:
 		db.failed(err)
 		return hidden{err}
@@ -191,7 +191,7 @@ func (db *DB) Briefly(ctx context.Context, query func(context.Context) error) er
 }
 
 // Query runs f when a connection is free, and gives it the usual timeout plus extra. An urgent query does not wait
-// behind others. Errors are admin.ErrUnreachable; while the database is down it fails at once.
+// behind others. Errors are vocab.ErrUnreachable; while the database is down it fails at once.
 func (db *DB) Query(ctx context.Context, urgent bool, extra time.Duration,
 	f func(context.Context, *store.Store) error) error {
 	if urgent {

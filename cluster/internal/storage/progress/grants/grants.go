@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -64,8 +64,8 @@ func (s *Service) Start() {
 }
 
 // Counters counts the grants of this node by what has become of them.
-func (s *Service) Counters() admin.GrantCounters {
-	return admin.GrantCounters{Sent: s.sent.Load() + s.cfg.Saves.Granted(), Refused: s.refused.Load(),
+func (s *Service) Counters() vocab.GrantCounters {
+	return vocab.GrantCounters{Sent: s.sent.Load() + s.cfg.Saves.Granted(), Refused: s.refused.Load(),
 		Accepted: s.accepted.Load(), Declined: s.declined.Load(), Overflowed: s.overflowed.Load()}
 }
 
@@ -93,7 +93,7 @@ func (r Refusal) Unwrap() []error {
 	case store.StaleSave: // the value is still in the stored save, so a refund would duplicate it
 		return nil
 	case store.KeyReused:
-		problem = admin.ErrKeyReused
+		problem = vocab.ErrKeyReused
 	case store.NoPlayer:
 		problem = httpapi.NewProblem(http.StatusNotFound, "no-such-player", r.Error())
 	case store.NoKind:
@@ -212,14 +212,14 @@ func (s *Service) Send(ctx context.Context, m *host.Match, c loop.Call, g game.G
 	return err
 }
 
-// Give adds a grant once for a key, and returns its id. Errors are admin.ErrInvalid, a Refusal, and
-// admin.ErrUnreachable, after which the grant may have been added.
+// Give adds a grant once for a key, and returns its id. Errors are vocab.ErrInvalid, a Refusal, and
+// vocab.ErrUnreachable, after which the grant may have been added.
 func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64, err error) {
 	if err := CheckKey(key); err != nil {
 		return 0, err
 	}
 	if len(g.Data) > game.MaxGrantData {
-		return 0, fmt.Errorf("%w: the grant has %d bytes, the maximum is %d", admin.ErrInvalid, len(g.Data),
+		return 0, fmt.Errorf("%w: the grant has %d bytes, the maximum is %d", vocab.ErrInvalid, len(g.Data),
 			game.MaxGrantData)
 	}
 	x := store.Sending{Grant: s.row(g, "key "+key)}
@@ -227,10 +227,10 @@ func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64,
 	return x.ID, s.addGrant(ctx, database.Timeout, x)
 }
 
-// CheckKey returns an admin.ErrInvalid unless a text can be an idempotency key.
+// CheckKey returns an vocab.ErrInvalid unless a text can be an idempotency key.
 func CheckKey(key string) error {
 	if key == "" || len(key) > maxKey {
-		return fmt.Errorf("%w: the idempotency key must have 1 to %d bytes", admin.ErrInvalid, maxKey)
+		return fmt.Errorf("%w: the idempotency key must have 1 to %d bytes", vocab.ErrInvalid, maxKey)
 	}
 	return nil
 }

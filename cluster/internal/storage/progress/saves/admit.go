@@ -162,7 +162,7 @@ func (s *Service) hasEnded(ctx context.Context, i *loop.Info, player string, lea
 
 // LoadSaves fills in the saves and leases of the players that a transfer brings to a match, and returns those whom the
 // match can seat. Not among them are a deleted player, and one who would become the leaver of another match. A seat
-// that has yielded gets its save back, which the arrival may change. The error is an admin.ErrUnreachable.
+// that has yielded gets its save back, which the arrival may change. The error is an vocab.ErrUnreachable.
 func (s *Service) LoadSaves(ctx context.Context, m *netcode.Match, players []journal.Join) ([]journal.Join, error) {
 	errs, deleted := make([]error, len(players)), make([]string, len(players))
 	bound := make([]string, len(players))

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
@@ -30,7 +30,7 @@ func (s *Service) reclaim(ctx context.Context, in flushRequest) (presence, error
 	if names.IsWorld(in.Match) && lockout.Of(err) == lockout.Unloadable && s.free(ctx, in) {
 		return absent, nil
 	}
-	if !errors.Is(err, admin.ErrNotFound) && !errors.Is(err, admin.ErrOver) {
+	if !errors.Is(err, vocab.ErrNotFound) && !errors.Is(err, vocab.ErrOver) {
 		return found, err
 	}
 	if _, err = s.flushNodes(ctx, in); err != nil || !names.IsWorld(in.Match) { // the spool may have its last write
@@ -100,9 +100,9 @@ func (s *Service) handleReclaim(ctx context.Context, _ string, in flushRequest) 
 	i, err := m.AwaitTick(ctx, r.Tick)
 	switch {
 	case err != nil:
-		return 0, admin.ErrBusy
+		return 0, vocab.ErrBusy
 	case i.Outcome != 0:
-		return 0, admin.ErrMoved
+		return 0, vocab.ErrMoved
 	case i.Tick == r.Tick:
 		err = m.AwaitSync(ctx, i.Tick)
 	default:
@@ -185,7 +185,7 @@ var ErrLeaseLost = errors.New("the save of a player is in use by another match")
 
 // StoreSaves returns when the database has the saves that a match which is no world has made up to a tick, so that a
 // transfer of that tick cannot duplicate what the game took out of them. It fails with ErrLeaseLost unless
-// the match may still write those saves and the ones of some players. Other errors are admin.ErrUnreachable.
+// the match may still write those saves and the ones of some players. Other errors are vocab.ErrUnreachable.
 func (s *Service) StoreSaves(ctx context.Context, m *host.Match, tick uint32, players []string) error {
 	return s.storeSaves(ctx, m, tick, players, func(_ *loop.Info, w write) error {
 		if changedAt(w.Save) >= tick || slices.Contains(players, w.Save.Player) {

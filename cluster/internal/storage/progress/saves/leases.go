@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -148,7 +148,7 @@ func (s *Service) presenceHere(ctx context.Context, match, player string) presen
 // presenceAsleep is offline if a match sleeps in which the player has a seat, and otherwise absent.
 func (s *Service) presenceAsleep(ctx context.Context, scope host.Scope, match, player string) (presence, error) {
 	asleep, err := s.host.SeatedAsleep(ctx, scope, player)
-	if slices.ContainsFunc(asleep, func(m admin.Match) bool { return m.ID == match }) {
+	if slices.ContainsFunc(asleep, func(m vocab.Match) bool { return m.ID == match }) {
 		return offline, nil
 	}
 	return absent, err

@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
@@ -16,10 +16,10 @@ import (
 // sleepingRows is a store in which the player has a seat in every match.
 type sleepingRows struct {
 	host.Disk
-	matches []admin.Match
+	matches []vocab.Match
 }
 
-func (d sleepingRows) Seated(context.Context, host.Scope, []string) ([]admin.Match, error) {
+func (d sleepingRows) Seated(context.Context, host.Scope, []string) ([]vocab.Match, error) {
 	return d.matches, nil
 }
 
@@ -43,7 +43,7 @@ func flushM1(t *testing.T, disk sleepingRows, known bool, owner func(*routing.Ro
 
 // The record of a match that has fallen asleep stays live until the owner's next batch.
 func TestSeatIsFoundInAMatchThatHasJustFallenAsleep(t *testing.T) {
-	disk := sleepingRows{matches: []admin.Match{{ID: "m1"}}}
+	disk := sleepingRows{matches: []vocab.Match{{ID: "m1"}}}
 	if found, err := flushM1(t, disk, true, func(*routing.Router) presence { return absent }); found != offline {
 		t.Errorf("presence %d, want %d: %v", found, offline, err)
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 	"weak"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -163,7 +163,7 @@ func (s *Service) decide(ctx context.Context, timeout time.Duration, w write, p 
 	here presence) (forfeited bool, err error) {
 	x := w.Save
 	reclaim, err := s.mayReclaim(ctx, x, here) // the player may have left the other match
-	if errors.Is(err, admin.ErrUnreachable) || errors.Is(err, database.ErrDown) {
+	if errors.Is(err, vocab.ErrUnreachable) || errors.Is(err, database.ErrDown) {
 		return false, err // a forfeit is final, so it waits for an answer
 	}
 	if leased, err := s.saveOrReject(ctx, timeout, w, reclaim); leased || err != nil {

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -114,8 +114,8 @@ func (s *Service) Start() {
 func (s *Service) Spooling() bool { return s.spool.len() > 0 }
 
 // Counters returns the metrics of saves, results and the spool.
-func (s *Service) Counters() admin.StoreCounters {
-	c := admin.StoreCounters{
+func (s *Service) Counters() vocab.StoreCounters {
+	c := vocab.StoreCounters{
 		Spooled: s.spool.len(), SpoolLimit: maxSpooled, Oldest: s.spool.age(),
 		Lost: s.lost.Load(), RefusedEntries: s.refused.Load(), Retaken: s.retaken.Load(),
 		Written: s.outcomes[store.SaveWritten].Load(), Repeated: s.outcomes[store.SaveRepeated].Load(),

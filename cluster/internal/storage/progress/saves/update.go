@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/backoff"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -198,7 +198,7 @@ func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (ou
 // Evict removes a player from a match, so that their save can be corrected. The match need not exist.
 func (s *Service) Evict(ctx context.Context, match, player string) error {
 	_, err := routing.CallOwner(ctx, s.router, match, evictMethod, seatRequest{match, player})
-	if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrOver) {
+	if errors.Is(err, vocab.ErrNotFound) || errors.Is(err, vocab.ErrOver) {
 		return nil
 	}
 	return err

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
@@ -70,7 +70,7 @@ func (w *fairWorld) sendToken(ctx context.Context, rng *rand.Rand, from, to *fai
 		case 1:
 			err := cluster.Give(ctx, n.Node, fairToken, id, token, tokenKey(token))
 			confirmed, refused = err == nil, errors.Is(err, game.ErrCallRefused)
-			if errors.Is(err, admin.ErrKeyReused) {
+			if errors.Is(err, vocab.ErrKeyReused) {
 				w.T.Errorf("a repeat of token %d: %v", token, err)
 			}
 		default:

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -117,8 +117,8 @@ func TestSimRefusedGrants(t *testing.T) {
 		token := w.give("ga")
 		for want, err := range map[error]error{
 			nil:                 cluster.Give(ctx, w.node(), fairToken, "ga", token, tokenKey(token)),
-			admin.ErrKeyReused:  cluster.Give(ctx, w.node(), fairToken, "ga", token+1, tokenKey(token)),
-			admin.ErrInvalid:    cluster.Give(ctx, w.node(), fairToken, "ga", token, ""),
+			vocab.ErrKeyReused:  cluster.Give(ctx, w.node(), fairToken, "ga", token+1, tokenKey(token)),
+			vocab.ErrInvalid:    cluster.Give(ctx, w.node(), fairToken, "ga", token, ""),
 			game.ErrCallRefused: cluster.Give(ctx, w.node(), structs.Grant[int]{Name: "other"}, "ga", 1, "other"),
 		} {
 			if !errors.Is(err, want) {
@@ -265,7 +265,7 @@ func TestSimWorldsAndRoutesWriteBoards(t *testing.T) {
 					w.T.Fatal(err)
 				}
 			}
-			if err := w.node().AddPoints(ctx, "sum", "ga", 7, "a"); !errors.Is(err, admin.ErrKeyReused) {
+			if err := w.node().AddPoints(ctx, "sum", "ga", 7, "a"); !errors.Is(err, vocab.ErrKeyReused) {
 				w.T.Errorf("a key with other points: %v", err)
 			}
 			for board, points := range map[string]int64{"sum": 110, "race": 50} {
@@ -296,7 +296,7 @@ func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
 			if runs.Add(1) == 1 {
 				panic("a bug")
 			}
-			if _, err := n.Lookup(ctx, "fair", "nowhere"); !errors.Is(err, admin.ErrNotFound) {
+			if _, err := n.Lookup(ctx, "fair", "nowhere"); !errors.Is(err, vocab.ErrNotFound) {
 				return fmt.Errorf("a world that does not exist: %w", err)
 			}
 			return n.DeleteWorld(ctx, "fair", ids[0])
@@ -322,7 +322,7 @@ func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
 		w.wantEnd(inTent, time.Second)
 		w.Redeploy(time.Second)
 		w.Endure(90 * time.Second)
-		if _, err := w.node().Lookup(ctx, "fair", "ga"); !errors.Is(err, admin.ErrNotFound) {
+		if _, err := w.node().Lookup(ctx, "fair", "ga"); !errors.Is(err, vocab.ErrNotFound) {
 			w.T.Errorf("the player's world after %d runs of the hook: %v", runs.Load(), err)
 		}
 		if answer := w.wantAnswer("GET /v1/players/ga", "", "", http.StatusOK); strings.Contains(answer, "seen") {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
@@ -87,15 +88,15 @@ type roomAnswer roomBody
 func (p playground) room(_ *admin.Call, in roomRequest) (roomAnswer, error) {
 	i := slices.IndexFunc(p, func(def game.Def) bool { return def.Name == in.Game })
 	if i < 0 {
-		return roomAnswer{}, admin.ErrGame
+		return roomAnswer{}, vocab.ErrGame
 	}
 	if len(in.Body.Settings) > playerapi.MaxRoomSettings {
 		return roomAnswer{}, fmt.Errorf("%w: the room's settings are too large: the limit is %d KiB",
-			admin.ErrInvalid, playerapi.MaxRoomSettings>>10)
+			vocab.ErrInvalid, playerapi.MaxRoomSettings>>10)
 	}
 	settings, err := roomSettings(p[i], []byte(in.Body.Settings))
 	if err != nil {
-		return roomAnswer{}, fmt.Errorf("%w: Def.Room: %v", admin.ErrInvalid, err)
+		return roomAnswer{}, fmt.Errorf("%w: Def.Room: %v", vocab.ErrInvalid, err)
 	}
 	return roomAnswer{string(settings)}, nil
 }

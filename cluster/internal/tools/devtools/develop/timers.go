@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
 )
@@ -93,12 +94,12 @@ func (t timers) skip(c *admin.Call, in timersRequest) (admin.Nothing, error) {
 	switch {
 	case err != nil:
 	case len(list.Timers) == 0:
-		err = fmt.Errorf("%w: no timer is running", admin.ErrInvalid)
+		err = fmt.Errorf("%w: no timer is running", vocab.ErrInvalid)
 	case list.Timers[0].Date == 0:
 		g.skip.Store(true)
 	default:
 		if err = t.clock.JumpTo(time.UnixMilli(int64(list.Timers[0].Date))); err != nil {
-			err = fmt.Errorf("%w: the clock cannot jump: %v", admin.ErrInvalid, err)
+			err = fmt.Errorf("%w: the clock cannot jump: %v", vocab.ErrInvalid, err)
 		}
 	}
 	return admin.Nothing{}, err

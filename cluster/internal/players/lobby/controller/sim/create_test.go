@@ -13,8 +13,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
@@ -50,7 +50,7 @@ var onceModel = porcupine.Model{
 }
 
 // seedAt looks at the match that an answer named.
-func seedAt(w *simtest.World, made admin.Created) uint64 {
+func seedAt(w *simtest.World, made vocab.Created) uint64 {
 	for _, n := range w.Alive() {
 		if h := n.Host.Get(made.ID); h != nil && strings.Contains(made.URL, n.Machine.Addr(8080)) {
 			return h.Config().Seed
@@ -87,7 +87,7 @@ func createOften(w *simtest.World, callers []*rand.Rand, d time.Duration, late b
 				}
 				ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 				called := time.Since(w.Began)
-				made, err := n.Operator.CreateMatch(ctx, admin.MatchSpec{}, key)
+				made, err := n.Operator.CreateMatch(ctx, vocab.MatchSpec{}, key)
 				cancel()
 				if err != nil {
 					continue // it may have been made all the same: then the next answer names it

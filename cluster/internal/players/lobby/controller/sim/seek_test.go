@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 )
 
@@ -155,7 +155,7 @@ func (s *seekers) account() {
 		missing := ticketFact{id, was.match}
 		x, err := n.Lobby.Ticket(context.Background(), id, 0)
 		switch {
-		case errors.Is(err, admin.ErrTicket) || was.denied:
+		case errors.Is(err, vocab.ErrTicket) || was.denied:
 			missing.match = ""
 		case err != nil || x.State == matchmaker.Expired:
 			w.Fail("ticket %s: %+v, %v", id, x, err)

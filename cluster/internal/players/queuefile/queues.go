@@ -1,4 +1,5 @@
-package files
+// Package queuefile reads the file with the configuration of the queues, and checks it against the node's games.
+package queuefile
 
 import (
 	"cmp"
@@ -8,9 +9,9 @@ import (
 	"maps"
 	"math"
 
-	"github.com/overtime-server/overtime/cluster/admin"
-	"github.com/overtime-server/overtime/cluster/internal/base/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -79,7 +80,7 @@ var ownLabels = []string{"queue", "layout", "skill", "attributes", "region"}
 
 // checkMatches reports what the API or the game would refuse when a match of the queue is created.
 func checkMatches(games []game.Def, q *matchmaker.QueueRules) error {
-	spec := admin.MatchSpec{
+	spec := vocab.MatchSpec{
 		Settings: q.Settings, TickHz: q.TickHz, Rounds: q.Rounds, PauseSeconds: q.PauseSeconds,
 		Labels: map[string]string{},
 	}

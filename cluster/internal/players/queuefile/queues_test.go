@@ -1,4 +1,4 @@
-package files
+package queuefile
 
 import (
 	"log/slog"

@@ -11,9 +11,8 @@ import (
 	"syscall/js"
 	"time"
 
-	"github.com/overtime-server/overtime/game/script/internal/declaration"
-	"github.com/overtime-server/overtime/game/script/internal/logic"
-	"github.com/overtime-server/overtime/netcode/local"
+	"github.com/overtime-server/overtime/cluster/local"
+	"github.com/overtime-server/overtime/game/script/hosted"
 )
 
 var (
@@ -28,13 +27,12 @@ var (
 )
 
 func main() {
-	declared, err := declaration.Parse([]byte(engine.Call("describe").String()))
+	description := []byte(engine.Call("describe").String())
+	def, err := hosted.Game(description, func() hosted.Session { return &session{id: lastID.Add(1)} })
 	if err != nil {
 		panic(err)
 	}
-	local.Serve(logic.Game(declared, func() logic.Tenant {
-		return func(logic.Party) logic.Session { return &session{id: lastID.Add(1)} }
-	}))
+	local.Serve(def)
 }
 
 // session is a logic.Nested.

@@ -24,9 +24,9 @@ func TestTruncatedStringsAreProblems(t *testing.T) {
 		format journal.Format
 		want   []string
 	}{
-		{false, journal.Format11, []string{truncated}},
+		{false, journal.Latest(), []string{truncated}},
 		{true, journal.Format10, []string{unconfirmed, truncated}},
-		{true, journal.Format11, nil},
+		{true, journal.Latest(), nil},
 	} {
 		def := structs.Rules[scroll]{
 			Def:  game.Def{Name: "scroll", Version: 1, Unattended: true, LargePayloads: c.large},

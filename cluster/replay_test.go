@@ -29,7 +29,8 @@ const recordedTicks = 100
 // record makes the journal of a match of two players who run about, with checkpoints every 20 ticks.
 func record(t *testing.T, lie forged) []byte {
 	t.Helper()
-	head := journal.Header{Match: "m", Epoch: 1, Game: "tag", Version: tag.Game().Version, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 30, Pause: 30}
+	head := journal.Header{Match: "m", Epoch: 1, Game: "tag", Version: tag.Game().Version, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 30, Pause: 30,
+		Format: journal.Latest()}
 	core, err := loop.NewCore(tag.Game(), head)
 	if err != nil {
 		t.Fatal(err)

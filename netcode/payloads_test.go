@@ -26,7 +26,7 @@ func TestLargeCommandsArePaced(t *testing.T) {
 	const seconds = 30
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		l := &lab{}
-		e.match("m", l.in(withLargePayloads(journal.Format11)))
+		e.match("m", l.in(withLargePayloads(journal.Latest())))
 		s, err := client.PlayConfig(ctx,
 			client.Config{URL: "ws://" + e.addr + "/v1/play", Token: e.token("m", "a"), Dial: e.dial})
 		if err != nil {
@@ -64,10 +64,10 @@ func TestLimitsOfLargeCommands(t *testing.T) {
 		want         schema.CloseCode
 		mostCommands int
 	}{
-		"an older client":       {withLargePayloads(journal.Format11), false, 0, 0, schema.CloseVersion, 0},
-		"a byte too many":       {withLargePayloads(journal.Format11), true, 16<<10 + 1, 1, schema.CloseMalformed, 0},
-		"too long a message":    {withLargePayloads(journal.Format11), true, 21 << 10, 1, schema.CloseTooBig, 0},
-		"too many bytes":        {withLargePayloads(journal.Format11), true, 16 << 10, 20, schema.CloseRateLimit, 13},
+		"an older client":       {withLargePayloads(journal.Latest()), false, 0, 0, schema.CloseVersion, 0},
+		"a byte too many":       {withLargePayloads(journal.Latest()), true, 16<<10 + 1, 1, schema.CloseMalformed, 0},
+		"too long a message":    {withLargePayloads(journal.Latest()), true, 21 << 10, 1, schema.CloseTooBig, 0},
+		"too many bytes":        {withLargePayloads(journal.Latest()), true, 16 << 10, 20, schema.CloseRateLimit, 13},
 		"an unconfirmed format": {withLargePayloads(journal.Format10), true, 2000, 1, schema.CloseMalformed, 0},
 		"it admits all clients": {withLargePayloads(journal.Format10), false, 2000, 1, schema.CloseMalformed, 0},
 		"the default":           {nil, false, 5000, 1, schema.CloseTooBig, 0},
@@ -96,7 +96,7 @@ func TestLimitsOfLargeCommands(t *testing.T) {
 func TestOversizedCommandIsDropped(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, _ context.Context, e *edge) {
 		l := &lab{}
-		e.match("m", l.in(func(c *loop.Config) { c.Format = journal.Format11 }))
+		e.match("m", l.in(func(c *loop.Config) { c.Format = journal.Latest() }))
 		raw, _ := e.rawHello(schema.Hello{Token: e.token("m", "a"), LargePayloads: true})
 		after(time.Second)
 		raw.message(raw.w.Command(1, []byte(note(1, game.MaxLargePayload))))

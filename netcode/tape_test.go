@@ -46,7 +46,8 @@ func (v *rowsView) Each(kind uint8, f func(id uint32, row []int32)) {
 	}
 }
 
-var tapeHead = journal.Header{Match: "m", Epoch: 1, Game: "arena", Seed: 7, Hz: 30, Every: 1, Seats: tapePlayers, Pause: 30, SeatHold: 1800}
+var tapeHead = journal.Header{Match: "m", Epoch: 1, Game: "arena", Seed: 7, Hz: 30, Every: 1, Seats: tapePlayers, Pause: 30, SeatHold: 1800,
+	Format: journal.Latest()}
 
 // newCore returns an arena match.
 func newCore(t testing.TB) *loop.Core {

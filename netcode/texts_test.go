@@ -95,7 +95,7 @@ func (n *novel) Rows(r *game.Rows) {
 func TestClientsKeepOnlyRecentLargeTexts(t *testing.T) {
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		e.match("m", func(c *loop.Config) {
-			c.Game, c.Format = quizDef(), journal.Format11
+			c.Game, c.Format = quizDef(), journal.Latest()
 			c.Game.LargePayloads, c.Game.New = true, func(game.Setup) (game.Match, error) { return &novel{}, nil }
 		})
 		var first []int32

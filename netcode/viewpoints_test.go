@@ -155,7 +155,7 @@ func playMasque(t *testing.T, o masqueOptions, def game.Def, seed uint64) error 
 	virtual(t, nil, func(t *testing.T, _ context.Context, e *edge) {
 		m := e.match("m", func(c *loop.Config) {
 			c.Game, c.Seed = def, seed
-			c.Format, c.Replica = journal.Format9, run
+			c.Format, c.Replica = journal.Latest(), run
 			c.Tap = func(m *loop.Match) loop.Tap {
 				run.encoder, run.err = NewSceneEncoder(m)
 				run.match, run.delay = m, uint32(seed%2)

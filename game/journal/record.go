@@ -109,9 +109,6 @@ func Latest() Format { return Format12 }
 // Previous is the highest format of the previous release. A node starts matches in no earlier one.
 const Previous = Format10
 
-// Default returns the format of a match whose loop.Config names none, as in tools and tests. A node always names one.
-func Default() Format { return Format7 }
-
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind
 

@@ -18,10 +18,12 @@ var lastKinds = map[journal.Format]journal.EventKind{
 }
 
 func TestReleasedFormatsAllowNoLaterEvents(t *testing.T) {
-	for format := journal.Format1; format <= journal.Default(); format++ {
+	for format := journal.Format1; format <= journal.Latest(); format++ {
 		for i := range 256 {
 			k := journal.EventKind(i)
 			known := k >= game.EventJoin && k <= game.EventAdmin || k >= journal.EventSpend && k <= lastKinds[format]
+			known = known || k == game.EventRename && format >= journal.Format10
+			known = known || k == game.EventSave && format >= journal.Format11
 			if format.Allows(k) != known {
 				t.Errorf("format %d, event %d: its release knows it: %t", format, k, known)
 			}

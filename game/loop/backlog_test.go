@@ -67,7 +67,7 @@ func TestBacklogOfASilentPlayerExpires(t *testing.T) {
 
 func TestBacklogsAreBoundedTogether(t *testing.T) {
 	c, err := NewCore(counterDef(nil), journal.Header{
-		Game: "counter", Version: 3, Hz: 30, Every: 1, Seats: 4, Format: journal.Format5,
+		Game: "counter", Version: 3, Hz: 30, Every: 1, Seats: 4, Format: journal.Latest(),
 	})
 	ok(t, err)
 	var record journal.Record
@@ -186,7 +186,7 @@ func TestResumeAnswersCommandsAfterTheirReplies(t *testing.T) {
 
 // Messages that are merely on their way delay a command by a round trip, and no longer.
 func TestCommandsPassInABusyGame(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format2, journal.Format5} {
+	for _, format := range []journal.Format{journal.Format2, journal.Latest()} {
 		bubble(t, func(t *testing.T) {
 			def := counterDef(func(_ *counter, t *game.Tick) { t.Send(game.All, make([]byte, 4000)) })
 			m, s := startTest(t, func(c *Config) { c.Game, c.Format = def, format })

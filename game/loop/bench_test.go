@@ -210,7 +210,7 @@ func benchTick(b *testing.B, players int, a *arenaMatch) {
 func BenchmarkSavedCommands(b *testing.B) {
 	def := vaultRules().Game()
 	c, err := NewCore(def, journal.Header{Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: 100,
-		Format: journal.Format6, Store: true})
+		Format: journal.Latest(), Store: true})
 	if err != nil {
 		b.Fatal(err)
 	}

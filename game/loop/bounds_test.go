@@ -75,7 +75,7 @@ func TestSizesAreBounded(t *testing.T) {
 		long := strings.Repeat("x", journal.MaxString+1)
 		huge := make([]byte, journal.MaxData+1)
 		for name, err := range map[string]error{
-			"command": m.Command(a, 1, huge[:game.MaxCommand+1]),
+			"command": m.Command(a, 1, make([]byte, game.MaxLargePayload+1)),
 			"admin":   m.Admin(huge),
 			"kick":    m.Kick("a", string(huge)),
 			"id":      m.Attach(&link{}, Attach{Who: journal.Join{ID: long}}),

@@ -32,8 +32,8 @@ func TestClockFollowsTheNodeAndNeverGoesBack(t *testing.T) {
 		}
 		tell(t, m, l, "ring 3600000")
 		wait(3000)
-		if wantNow(); anchors > 1 || m.Header().Format != journal.Default() {
-			t.Errorf("%d anchors in format %d", anchors, m.Header().Format)
+		if wantNow(); anchors > 1 {
+			t.Errorf("%d anchors", anchors)
 		}
 		offset.Store(int64(2 * time.Hour))
 		wait(2)

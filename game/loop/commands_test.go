@@ -244,7 +244,7 @@ func TestManyMessagesInATick(t *testing.T) {
 
 // A message that is too long is not sent and is logged once. In the first release's format it is a panic, which the match survives.
 func TestTooLongMessage(t *testing.T) {
-	for format, most := range map[journal.Format]int{journal.Format1: game.MaxMessage, journal.Format2: game.MaxSend} {
+	for format, most := range map[journal.Format]int{journal.Format1: game.MaxMessage, journal.Latest(): game.MaxSend} {
 		bubble(t, func(t *testing.T) {
 			var log bytes.Buffer
 			m, _ := startTest(t, func(c *Config) { c.Format, c.Log = format, slog.New(slog.NewTextHandler(&log, nil)) })
@@ -252,11 +252,13 @@ func TestTooLongMessage(t *testing.T) {
 			tell(t, m, a, fmt.Sprint("long ", most))
 			ok(t, m.Ack(a, 1))
 			tell(t, m, a, fmt.Sprint("long ", most+1))
+			panics := uint64(1)
 			if format != journal.Format1 {
+				panics = 0
 				tell(t, m, a, fmt.Sprint("long ", most+1))
 			}
 			tell(t, m, a, "say after")
-			if got, n := a.texts(), m.cfg.Stats.Panics.Load(); len(got) != 2 || got[1] != "after" || n != 2-uint64(format) || strings.Count(log.String(), "\n") != 1 {
+			if got, n := a.texts(), m.cfg.Stats.Panics.Load(); len(got) != 2 || got[1] != "after" || n != panics || strings.Count(log.String(), "\n") != 1 {
 				t.Errorf("format %d: %d messages, %d panics\n%s", format, len(got), n, log.String())
 			}
 		})

@@ -19,7 +19,8 @@ func (banker) Step(t *game.Tick) {
 func TestTicksWithCommandsAndSavesConfirm(t *testing.T) {
 	def := game.Def{Name: "bank", Version: 1, Saves: true}
 	def.New = func(game.Setup) (game.Match, error) { return banker{}, nil }
-	c, err := NewCore(def, journal.Header{Game: "bank", Version: 1, Hz: 30, Every: 1, Seats: 1, Format: journal.Format4})
+	c, err := NewCore(def, journal.Header{Game: "bank", Version: 1, Hz: 30, Every: 1, Seats: 1, Format: journal.Latest(),
+		Store: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ func BenchmarkDiagnostics(b *testing.B) {
 
 func benchDiagnostics(b *testing.B, players int, node string) {
 	standby := &prompt{}
-	cfg := Config{ID: "m", Game: counterDef(nil), Hz: 30, Seats: players, Format: journal.Format8, Replica: standby}
+	cfg := Config{ID: "m", Game: counterDef(nil), Hz: 30, Seats: players, Format: journal.Latest(), Replica: standby}
 	cfg.Game.MostSeats, cfg.Log = game.MostSeats, slog.New(slog.DiscardHandler)
 	cfg.Node = node
 	m, err := newMatch(cfg, noSink{})

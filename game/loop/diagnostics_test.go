@@ -15,7 +15,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-func diagnosed(c *Config) { c.Node, c.Format = "n1", journal.Format8 }
+func diagnosed(c *Config) { c.Node, c.Format = "n1", journal.Latest() }
 
 func logOf(t *testing.T, m *Match) *diagnostics.Log {
 	t.Helper()
@@ -106,7 +106,7 @@ func TestStallsOfAllPlayersAreAnOutage(t *testing.T) {
 }
 
 func TestDiagnosticsSurviveAFailover(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
+	for _, format := range []journal.Format{journal.Format7, journal.Latest()} {
 		bubble(t, func(t *testing.T) {
 			m, _, f := startFollowed(t, 0, func(c *Config) { c.Node, c.Format = "n1", format })
 			a, b := enter(t, m, "a", who("a")), enter(t, m, "b", who("b"))
@@ -128,7 +128,7 @@ func TestDiagnosticsSurviveAFailover(t *testing.T) {
 			if bytes.Contains(f.core.Save(), []byte("deleted")) {
 				t.Error("the standby has the deleted player")
 			}
-			if replicated := f.core.diagnostics.data != ""; replicated != (format == journal.Format8) {
+			if replicated := f.core.diagnostics.data != ""; replicated != (format == journal.Latest()) {
 				t.Errorf("format %d: replicated: %t", format, replicated)
 			}
 
@@ -155,7 +155,7 @@ func TestDiagnosticsSurviveAFailover(t *testing.T) {
 
 func TestDiagnosticsInTheState(t *testing.T) {
 	for _, large := range []bool{false, true} {
-		c := sectionCore(t, journal.Format8, false)
+		c := sectionCore(t, journal.Latest(), false)
 		c.head.LargeSaves = large
 		var before State
 		hashes := map[uint64]bool{}
@@ -190,7 +190,7 @@ func heapDef(c *Config) {
 }
 
 func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
+	for _, format := range []journal.Format{journal.Format7, journal.Latest()} {
 		bubble(t, func(t *testing.T) {
 			m, s, f := startFollowed(t, 0, func(c *Config) { heapDef(c); c.Node, c.Format = "n1", format })
 			a := enter(t, m, "a", who("a"))
@@ -207,7 +207,7 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			m.Retire(OverMoved, "")
 			<-m.Done()
 
-			if f.core.Raise(journal.Format8); f.core.head.Format != format {
+			if f.core.Raise(journal.Latest()); f.core.head.Format != format {
 				t.Error("a full state was raised")
 			}
 			next, s := takeOver(t, m, f, func(c *Config) { heapDef(c); c.Node = "n2" })
@@ -217,7 +217,7 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			}
 			tell(t, next, a, fmt.Sprint("hidden ", 50-room))
 			pinging(next, a, 6, 400*time.Millisecond)
-			if stop(next); next.core.diagnostics.data == "" && format == journal.Format8 {
+			if stop(next); next.core.diagnostics.data == "" && format == journal.Latest() {
 				t.Errorf("format %d: a state that has shrunk lacks the diagnostics", format)
 			}
 		})

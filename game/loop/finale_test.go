@@ -82,7 +82,7 @@ func inDuel(t *testing.T, rounds int, run func(*duelRig)) {
 		d := &duelRig{t: t}
 		d.Match = startRecorded(t, func(c *Config) {
 			c.Game, c.Progress = duelDef(rounds), true
-			c.Format = journal.Format11
+			c.Format = journal.Latest()
 			c.Rounds, c.Log = Rounds(rounds), slog.New(slog.NewTextHandler(&d.log, nil))
 		})
 		d.a, d.b = d.enter("a"), d.enter("b")

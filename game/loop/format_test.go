@@ -13,11 +13,10 @@ func TestStoreIsAFlagOfTheFormat(t *testing.T) {
 		known, want     journal.Format
 		progress, store bool
 	}{
-		{0, journal.Default(), false, false},
-		{0, journal.Default(), true, true},
+		{0, journal.Latest(), false, false},
+		{0, journal.Latest(), true, true},
 		{journal.Format4, journal.Format4, true, true},
-		{journal.Format4, journal.Format2, false, false},
-		{journal.Format3, journal.Format2, true, false},
+		{journal.Format3, journal.Format3, true, false},
 	} {
 		bubble(t, func(t *testing.T) {
 			m, _ := startTest(t, func(cfg *Config) { cfg.Format, cfg.Progress = c.known, c.progress })
@@ -71,7 +70,7 @@ func TestRaise(t *testing.T) {
 
 func TestRoundEndIsShownBeforeTheNextRound(t *testing.T) {
 	for end := uint32(2); end <= 6; end++ {
-		starts := map[journal.Format]uint32{journal.Format4: end + 1, journal.Format5: (end+3)/4*4 + 1}
+		starts := map[journal.Format]uint32{journal.Format4: end + 1, journal.Latest(): (end+3)/4*4 + 1}
 		for format, want := range starts {
 			c, err := NewCore(counterDef(func(_ *counter, t *game.Tick) {
 				if t.N == end {

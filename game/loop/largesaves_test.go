@@ -16,7 +16,7 @@ func diaryCore(t testing.TB, large bool) *Core {
 	def := game.Def{Name: "diary", Version: 1, Saves: true, LargeSaves: true,
 		New: func(game.Setup) (game.Match, error) { return diary{}, nil }}
 	c, err := NewCore(def, journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 255, SeatHold: 99,
-		Format: journal.Format5, Store: true, LargeSaves: large})
+		Format: journal.Latest(), Store: true, LargeSaves: large})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,10 +117,10 @@ func TestRaiseToLargeSaves(t *testing.T) {
 		applyEvents(t, c, journal.Event{Kind: game.EventCommand, Player: 1, Number: number, Data: []byte("x")})
 		return len(c.saves.Of(c.savesTick(), c.players[0].number))
 	}
-	if size := grow(1); size != game.MaxSave || c.Save()[0] != saveVersionBacklog {
-		t.Errorf("before: a save of %d bytes in a state of version %d", size, c.Save()[0])
+	if size := grow(1); size != game.MaxSave {
+		t.Errorf("before: a save of %d bytes", size)
 	}
-	if !c.Raise(journal.Format5) || c.Raise(journal.Format5) || grow(2) != game.MaxSave+1 {
+	if !c.Raise(journal.Latest()) || c.Raise(journal.Latest()) || grow(2) != game.MaxSave+1 {
 		t.Error("the match is not raised exactly once")
 	}
 	if _, err := Upgrade(c.def, c.Header(), c.Save()); err != nil || StateHash(c.Save()) != c.Hash() {

@@ -38,7 +38,7 @@ func TestLeaversAndStrandedPlayers(t *testing.T) {
 		{[]string{"a", "b", "c", "d"}, []uint32{1, 3}, "[a c] []"},
 		{[]string{"a", "b", "c"}, []uint32{1}, "[d] [a b c]"},
 	} {
-		for _, format := range []journal.Format{journal.Format6, journal.Format7} {
+		for _, format := range []journal.Format{journal.Format6, journal.Latest()} {
 			m := newPlannedMatch(t, format)
 			m.come(c.come...)
 			for range game.ArrivalSeconds {

@@ -23,7 +23,7 @@ func TestReleaseExcusesOnlyThoseWhomItMayHaveLockedOut(t *testing.T) {
 		"came back, then left": {[]journal.Event{raise, answer(1), drop(1)}, []string{"a"}, false},
 		"the same minimum":     {[]journal.Event{raise, answer(1), raise, drop(1)}, []string{"a"}, false},
 	} {
-		m := newPlannedMatch(t, journal.Format8)
+		m := newPlannedMatch(t, journal.Latest())
 		m.come("a", "b", "c", "d")
 		for _, e := range c.events {
 			m.play(e)

@@ -156,7 +156,7 @@ func TestFormat8HasAFieldForEverything(t *testing.T) {
 
 func TestDecisionsWithholdNothing(t *testing.T) {
 	decided := journal.Record{Tick: 2}
-	ok(t, withTimer(t).Apply(&decided))
+	ok(t, withTimer(t, journal.Format6).Apply(&decided))
 	if !decided.Skips() || Withholds(&decided) {
 		t.Errorf("the record has %+v", decided.Events)
 	}

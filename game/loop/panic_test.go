@@ -149,7 +149,7 @@ func TestPanicInRowsAndSave(t *testing.T) {
 // A checkpoint that the rules cannot load ends the match, and only the match.
 func TestPanicInLoad(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, s := startTest(t, released)
+		m, s := startTest(t, nil)
 		a := enter(t, m, "a", who("a"))
 		tell(t, m, a, "arm 4")
 		wait(61) // a checkpoint with it

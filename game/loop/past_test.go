@@ -37,7 +37,7 @@ func marksmen(tick uint32, rnd *game.Rand) *journal.Record {
 
 // What players saw survives the death of a node: one core plays on, another is saved and loaded into a new one every 7 ticks, and all states are equal.
 func TestPastSurvives(t *testing.T) {
-	a, b, without := arenaCore(t, journal.Format3), arenaCore(t, journal.Format3), arenaCore(t, journal.Format2)
+	a, b, without := arenaCore(t, journal.Latest()), arenaCore(t, journal.Latest()), arenaCore(t, journal.Format2)
 	rnd, differ := game.NewRand(9), false
 	for tick := uint32(1); tick <= 3000; tick++ {
 		rec := marksmen(tick, rnd)
@@ -51,7 +51,7 @@ func TestPastSurvives(t *testing.T) {
 		}
 		if tick%7 == 0 {
 			saved := bytes.Clone(b.Save())
-			b = arenaCore(t, journal.Format3)
+			b = arenaCore(t, journal.Latest())
 			if err := b.Load(saved); err != nil {
 				t.Fatal(err)
 			}
@@ -65,7 +65,7 @@ func TestPastSurvives(t *testing.T) {
 
 // A state whose past is damaged is refused, and never panics.
 func TestPastDamaged(t *testing.T) {
-	c, rnd := arenaCore(t, journal.Format3), game.NewRand(9)
+	c, rnd := arenaCore(t, journal.Latest()), game.NewRand(9)
 	for tick := uint32(1); tick <= 40; tick++ {
 		if err := c.Apply(marksmen(tick, rnd)); err != nil {
 			t.Fatal(err)
@@ -76,7 +76,7 @@ func TestPastDamaged(t *testing.T) {
 	for range 3000 {
 		bad := bytes.Clone(state)
 		bad[rnd.IntN(len(bad))] ^= 1 << rnd.IntN(8)
-		other := arenaCore(t, journal.Format3)
+		other := arenaCore(t, journal.Latest())
 		if other.Load(bad) != nil {
 			refused++
 			continue

@@ -55,10 +55,10 @@ func TestLargePayloadsNeedTheGameAndTheFormat(t *testing.T) {
 		shown  string
 	}{
 		{true, 0, nil, largest},
-		{true, journal.Format11, nil, largest},
+		{true, journal.Latest(), nil, largest},
 		{true, journal.Format10, ErrSize, "before"},
 		{false, journal.Format10, ErrSize, "before"},
-		{false, journal.Format11, nil, "before"}, // it is answered
+		{false, journal.Latest(), nil, "before"}, // it is answered
 	} {
 		bubble(t, func(t *testing.T) {
 			var file bytes.Buffer
@@ -201,7 +201,7 @@ func TestPinnedMatchKeepsItsClientsWhenPayloadsGrow(t *testing.T) {
 		old, next := pinnedDef(1, ""), pinnedDef(2, "")
 		old.LargePayloads, next.LargePayloads = began, true
 		next.MinClient = old.MinClient
-		head := journal.Header{Game: "diary", Version: 1, Hz: 1, Every: 1, Seats: 1, Format: journal.Format11}
+		head := journal.Header{Game: "diary", Version: 1, Hz: 1, Every: 1, Seats: 1, Format: journal.Latest()}
 		core, err := NewCore(old, head)
 		ok(t, err)
 		ok(t, core.pin())

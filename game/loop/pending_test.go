@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -42,8 +43,20 @@ func (diary) Step(t *game.Tick) {
 }
 
 func TestPendingIsMatchState(t *testing.T) {
+	recordPending(t, journal.Latest())
+
+	// Records and states of this format are stored, so their bytes must not change.
+	recorded := recordPending(t, journal.Format4)
+	if stored, err := os.ReadFile("testdata/format4.otj"); err != nil || !bytes.Equal(recorded, stored) {
+		t.Errorf("the recording differs from the stored one (error %v)", err)
+	}
+}
+
+// recordPending checks what waits for the store in a match of a format, and returns the recording.
+func recordPending(t *testing.T, format journal.Format) []byte {
 	def := game.Def{Name: "diary", Version: 1, Saves: true, New: func(game.Setup) (game.Match, error) { return diary{}, nil }}
-	head := journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 4, SeatHold: 99, Pause: 9, Format: journal.Format4}
+	head := journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 4, SeatHold: 99, Pause: 9, Format: format}
+	head.Store = format != journal.Format4 // which has a store without the flag
 	c, err := NewCore(def, head)
 	if err != nil {
 		t.Fatal(err)
@@ -85,6 +98,10 @@ func TestPendingIsMatchState(t *testing.T) {
 		}}},
 		Saves: []Save{{ID: "a", Lease: 11, Tick: 2, Data: "old+1"}, {ID: "b", Lease: 22, Tick: 3, Data: "x."}},
 	}
+	if behavior.UnscoredLines.In(format) {
+		want.Rounds[0].Lines[2].Unscored = true
+		want.Rounds[0].Lines[3].Gone = 3
+	}
 	if got := c.pending.ForStore(); !reflect.DeepEqual(got, want) {
 		t.Errorf("pending %+v\nwant %+v", got, want)
 	}
@@ -97,17 +114,14 @@ func TestPendingIsMatchState(t *testing.T) {
 	if c.pending.AwaitsStore() {
 		t.Errorf("pending %+v", c.pending.ForStore())
 	}
-
-	// Records and states of this format are stored, so their bytes must not change.
-	if stored, err := os.ReadFile("testdata/format4.otj"); err != nil || !bytes.Equal(file.Bytes(), stored) {
-		t.Errorf("the recording differs from the stored one (error %v)", err)
-	}
+	return file.Bytes()
 }
 
 func TestSaveWithoutALeaseIsLogged(t *testing.T) {
 	def := game.Def{Name: "diary", Version: 1, Saves: true}
 	def.New = func(game.Setup) (game.Match, error) { return diary{}, nil }
-	head := journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 4, SeatHold: 99, Format: journal.Format4}
+	head := journal.Header{Game: "diary", Version: 1, Hz: 30, Every: 1, Seats: 4, SeatHold: 99, Format: journal.Latest(),
+		Store: true}
 	for _, bot := range []bool{false, true} {
 		c, err := NewCore(def, head)
 		if err == nil {
@@ -127,7 +141,7 @@ func TestRetiredMatchShowsItsLastSaves(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startTest(t, func(cfg *Config) {
 			cfg.Game.New = func(game.Setup) (game.Match, error) { return diary{}, nil }
-			cfg.Game.Saves, cfg.Progress, cfg.Format, cfg.Replica = true, true, journal.Format4, silentReplica{}
+			cfg.Game.Saves, cfg.Progress, cfg.Format, cfg.Replica = true, true, journal.Latest(), silentReplica{}
 		})
 		m.Release(Solo)
 		var links []*link

@@ -27,13 +27,13 @@ func TestWhatAMatchKeepsThroughARelease(t *testing.T) {
 		next   game.Def
 		want   string // the level, the minimum, and whether the match is superseded
 	}{
-		{"", journal.Format8, pinnedDef(1, "old"), "old 1 false"},
-		{"", journal.Format8, pinnedDef(1, "new"), "old 1 true"},
-		{"", journal.Format8, pinnedDef(2, "old"), "old 1 true"},
-		{"", journal.Format8, unpinned, "old 2 true"},
-		{"", journal.Format8, panicking, "old 1 true"},
+		{"", journal.Latest(), pinnedDef(1, "old"), "old 1 false"},
+		{"", journal.Latest(), pinnedDef(1, "new"), "old 1 true"},
+		{"", journal.Latest(), pinnedDef(2, "old"), "old 1 true"},
+		{"", journal.Latest(), unpinned, "old 2 true"},
+		{"", journal.Latest(), panicking, "old 1 true"},
 		{"", journal.Format7, pinnedDef(2, "new"), "new 2 false"},
-		{"town", journal.Format8, pinnedDef(2, "new"), "new 2 false"},
+		{"town", journal.Latest(), pinnedDef(2, "new"), "new 2 false"},
 	} {
 		head := journal.Header{Game: "diary", Version: 1, Hz: 1, Every: 1, Seats: 1, Format: c.format, Name: c.name}
 		core, err := NewCore(pinnedDef(1, "old"), head)
@@ -67,7 +67,7 @@ func TestStaticDataOfAnotherNode(t *testing.T) {
 	if len(here.entries) != maxCachedStatics {
 		t.Errorf("%d entries", len(here.entries))
 	}
-	large := Core{def: game.Def{Pinned: true}, head: journal.Header{Format: journal.Format8},
+	large := Core{def: game.Def{Pinned: true}, head: journal.Header{Format: journal.Latest()},
 		static: make([]byte, journal.MaxStatic+1)}
 	if _, err := here.inflate(there.deflate(large.static)); err == nil || !errors.Is(large.pin(), journal.ErrLimit) {
 		t.Error("data above the limit was accepted")

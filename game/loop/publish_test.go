@@ -28,7 +28,7 @@ func busyConfig(cost time.Duration) Config {
 	})
 	def.Saves = true
 	return Config{
-		ID: "m", Game: def, Hz: 30, Seats: 200, Format: journal.Format5, Progress: true, Dispatch: func() {},
+		ID: "m", Game: def, Hz: 30, Seats: 200, Format: journal.Latest(), Progress: true, Dispatch: func() {},
 		Log: slog.New(slog.DiscardHandler),
 	}
 }

@@ -30,7 +30,7 @@ func (d *dealer) Save(b []byte) []byte { return fmt.Append(b, d.deck) }
 func (d *dealer) Load([]byte) error    { return nil }
 
 func newDealer(t *testing.T, key journal.Key) (*Core, *dealer) {
-	return newDealerIn(t, journal.Format8, key)
+	return newDealerIn(t, journal.Latest(), key)
 }
 
 func newDealerIn(t *testing.T, format journal.Format, key journal.Key) (*Core, *dealer) {
@@ -58,8 +58,8 @@ func TestMatchWithoutAKeyKeepsItsNumbers(t *testing.T) {
 	}
 }
 
-func TestKeyedNumbersFollowFromTheKeyAlone(t *testing.T) {
-	c, d := newDealer(t, journal.Key{1})
+func TestKeyedNumbersOfFormat8FollowFromTheKeyAlone(t *testing.T) {
+	c, d := newDealerIn(t, journal.Format8, journal.Key{1})
 	deal(t, c)
 	continued := d.states[0]
 	for range d.deck {
@@ -68,7 +68,7 @@ func TestKeyedNumbersFollowFromTheKeyAlone(t *testing.T) {
 	if d.states[0] == *game.NewRand(7) || c.rand == continued {
 		t.Error("a shuffle follows from the seed, or from the state at the start of its tick")
 	}
-	standby, copied := newDealer(t, journal.Key{1})
+	standby, copied := newDealerIn(t, journal.Format8, journal.Key{1})
 	ok(t, standby.Load(c.Save()))
 	standby.rand = game.Rand{}
 	deal(t, c)
@@ -76,7 +76,7 @@ func TestKeyedNumbersFollowFromTheKeyAlone(t *testing.T) {
 	if c.Hash() != standby.Hash() || d.states[1] != copied.states[0] {
 		t.Error("a tick's numbers depend on those of the tick before")
 	}
-	other, o := newDealer(t, journal.Key{31: 1})
+	other, o := newDealerIn(t, journal.Format8, journal.Key{31: 1})
 	if deal(t, other); o.states[0] == d.states[0] || other.roundSeed(2) == c.roundSeed(2) {
 		t.Error("two keys give the same numbers")
 	}
@@ -137,7 +137,7 @@ func TestAssignedStateLastsUntilAReseed(t *testing.T) {
 }
 
 func TestImportedWorldGetsANewKey(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format7, journal.Format8} {
+	for _, format := range []journal.Format{journal.Format7, journal.Latest()} {
 		c, _ := newDealer(t, journal.Key{1})
 		c.head.World = true
 		carryScore(c)
@@ -148,7 +148,7 @@ func TestImportedWorldGetsANewKey(t *testing.T) {
 		head.Key = journal.Key{2}
 		_, err := c.Replace(head, target.Save())
 		ok(t, err)
-		newest := format == journal.Format8
+		newest := format == journal.Latest()
 		if c.hasKey() != newest || c.head.Key == (journal.Key{1}) || carriesScores(c) != newest {
 			t.Errorf("format %d has the key %x, and carries %v", format, c.head.Key, carriesScores(c))
 		}

@@ -12,7 +12,8 @@ import (
 )
 
 func testHeader() journal.Header {
-	return journal.Header{Match: "m", Epoch: 1, Game: "counter", Version: 3, Seed: 99, Hz: 30, Every: 1, Seats: 6, SeatHold: 12, Pause: 7}
+	return journal.Header{Match: "m", Epoch: 1, Game: "counter", Version: 3, Seed: 99, Hz: 30, Every: 1, Seats: 6, SeatHold: 12, Pause: 7,
+		Format: journal.Latest()}
 }
 
 func testCore(t testing.TB) *Core {

@@ -42,7 +42,8 @@ func TestRefusalOutlastsItsRound(t *testing.T) {
 			},
 		}.Game()
 
-		c, err := NewCore(def, journal.Header{Game: "retry", Version: 1, Hz: 30, Seats: 1, Pause: 3})
+		c, err := NewCore(def, journal.Header{Game: "retry", Version: 1, Hz: 30, Every: 1, Seats: 1, Pause: 3,
+			Format: journal.Latest()})
 		ok(t, err)
 		for range 10 {
 			ok(t, c.Apply(&journal.Record{Tick: c.Tick() + 1}))

@@ -29,7 +29,7 @@ func (nameTeller) Step(t *game.Tick) {
 }
 
 func withRenames(c *Config) {
-	c.Format = journal.Format10
+	c.Format = journal.Latest()
 	c.Game = game.Def{Name: "names", Version: 1, Exact: true, Renames: true, Kinds: counterDef(nil).Kinds,
 		New: func(game.Setup) (game.Match, error) { return nameTeller{}, nil }}
 }

@@ -32,7 +32,7 @@ func TestACopyAgreesOnASaveWithARenamedField(t *testing.T) {
 		Handlers: []structs.Handler[bank]{structs.PlayerSave(func(b *bank, _ uint32) *purse { return &b.Purse })},
 	}.Game()
 	head := journal.Header{Match: "m", Game: "bank", Version: 1, Hz: 10, Every: 1, Seats: 2, SeatHold: 10,
-		Format: journal.Format6, Store: true}
+		Format: journal.Latest(), Store: true}
 	owner, err := NewCore(def, head)
 	ok(t, err)
 	ok(t, owner.Apply(&journal.Record{Tick: 1, Events: []journal.Event{

@@ -56,7 +56,7 @@ func TestEndMakesTheAttemptThatTheMatchWouldHave(t *testing.T) {
 }
 
 func TestNewOwnerAsksAgainAboutAnUnhandledRefusal(t *testing.T) {
-	for format, want := range map[journal.Format]int{journal.Format7: 0, journal.Format8: 1} {
+	for format, want := range map[journal.Format]int{journal.Format7: 0, journal.Latest(): 1} {
 		cfg := busyConfig(0)
 		cfg.Format, cfg.Dispatch = format, func() {}
 		m, err := newMatch(cfg, newLedger(nil))

@@ -16,7 +16,7 @@ func noteReservations(t *testing.T, m *Match, list ...Reservation) {
 
 func TestReservationLastsUntilItIsUsedOrExpires(t *testing.T) {
 	kept := Reservation{Player: "kept", Until: 1000, Team: 1, Role: "tank", Ticket: "t"}
-	for format, want := range map[journal.Format][]Reservation{journal.Format9: nil, journal.Format10: {kept}} {
+	for format, want := range map[journal.Format][]Reservation{journal.Format9: nil, journal.Latest(): {kept}} {
 		bubble(t, func(t *testing.T) {
 			m, _ := startTest(t, func(c *Config) { c.Format = format })
 			enter(t, m, "quick", who("quick"))
@@ -34,7 +34,7 @@ func TestReservationLastsUntilItIsUsedOrExpires(t *testing.T) {
 
 func TestDoorOfAContinuedMatchCountsItsReservations(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		old, _ := startMarket(t, func(c *Config) { c.Format = journal.Format10 })
+		old, _ := startMarket(t, func(c *Config) { c.Format = journal.Latest() })
 		for _, id := range []string{"b", "c"} {
 			wantKnock(t, old, id, 0, "<nil>")
 			noteReservations(t, old, Reservation{Player: id, Until: 1000})

@@ -76,7 +76,7 @@ func TestMessagesAfterARestoreOutlastTheNextMove(t *testing.T) {
 		"its return undone": {true, true, []string{"second"}},
 	} {
 		bubble(t, func(t *testing.T) {
-			m, l := startScribe(t, func(c *Config) { c.Format = journal.Format8 })
+			m, l := startScribe(t, func(c *Config) { c.Format = journal.Latest() })
 			m = moved(t, m, true)
 			ok(t, m.Announce("first"))
 			wait(2)

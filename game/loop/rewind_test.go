@@ -32,7 +32,7 @@ func newTimeline(t *testing.T) timeline {
 	def := scribeDef()
 	def.Saves, def.New = true, func(game.Setup) (game.Match, error) { return new(keeper), nil }
 	c, err := NewCore(def, journal.Header{Match: "w", Game: def.Name, Version: 1, Hz: 10, Every: 1, Seats: 4,
-		SeatHold: 1000, Pause: 1, Format: journal.Format5, Store: true, Outbox: true, World: true, Name: "town"})
+		SeatHold: 1000, Pause: 1, Format: journal.Latest(), Store: true, Outbox: true, World: true, Name: "town"})
 	ok(t, err)
 	return timeline{c, t}
 }

@@ -115,7 +115,7 @@ func TestLoadRefusesNonsense(t *testing.T) {
 		"unordered":   state(func(c *Core) { c.players[0], c.players[1] = c.players[1], c.players[0] }),
 		"player 0":    state(func(c *Core) { c.players[0].number = 0 }),
 		"from later":  state(func(c *Core) { c.lastNum = 2 }),
-		"kept kind":   state(func(c *Core) { c.kept = []game.Event{{Kind: game.EventAdmin + 1}} }),
+		"kept kind":   state(func(c *Core) { c.kept = []game.Event{{Kind: game.EventSave + 1}} }),
 		"outbox":      state(func(c *Core) { c.players[0].out.n++ }),
 		"more than n": state(func(c *Core) { c.players[1].out.n = 0 }),
 		"version":     append([]byte{saveVersion + 1}, state(func(*Core) {})[1:]...),

@@ -146,7 +146,7 @@ func (s *seeded) configure(seed uint64) {
 		SeatHold: pickOne(s, 5*time.Second, 30*time.Second, time.Hour), Dispatch: func() {}, Owner: 1,
 		Log: slog.New(slog.DiscardHandler), Observe: s.noteCore}
 	if s.oneIn(5) && s.newest > journal.Format6 {
-		s.cfg.Format-- // it is raised at a restart
+		s.cfg.Format = max(s.newest-1, neededFormat(&def)) // it is raised at a restart
 	}
 	if seed%3 == 0 && s.newest >= journal.Format5 {
 		s.cfg.World = true
@@ -156,6 +156,9 @@ func (s *seeded) configure(seed uint64) {
 	s.cfg.Lineup = game.Lineup{{ID: "a", Team: 1, Party: 1}, {ID: "b", Team: 1, Party: 1}, {ID: "c", Team: 2},
 		{ID: "d", Team: 2, Bot: s.oneIn(3)}}
 	s.cfg.Terms = Terms{Teams: []int{2, 2}, RateOnce: s.newest >= journal.Format7 && s.oneIn(3)}
+	if s.cfg.Terms.RateOnce {
+		s.cfg.Format = max(s.cfg.Format, journal.Format7)
+	}
 }
 
 func (s *seeded) adopt(m *Match) {

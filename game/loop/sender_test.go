@@ -182,7 +182,7 @@ func TestOnlyCommandsAndSendFromNameASender(t *testing.T) {
 		"timer pay:a send":                     "[]",
 		"command pay:a send; step pay:b send":  "a []",
 	} {
-		if got := postedBy(t, journal.Format11, 3, strings.Split(script, "; ")...); got != want {
+		if got := postedBy(t, journal.Latest(), 3, strings.Split(script, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
 		}
 	}
@@ -413,7 +413,7 @@ func TestSenderIsFoundAfterMoreGrantsThanATickCompares(t *testing.T) {
 }
 
 func TestPaidGrantIsSaved(t *testing.T) {
-	c, _ := mintCore(t, journal.Format8, false)
+	c, _ := mintCore(t, journal.Latest(), false)
 	host{c: c}.MarkPaid(0)
 	ok(t, c.Load(slices.Clone(c.Save())))
 	if list := c.Calls(); !list[0].Paid || list[1].Paid {
@@ -423,7 +423,7 @@ func TestPaidGrantIsSaved(t *testing.T) {
 
 func TestRefundIsSaved(t *testing.T) {
 	for _, handled := range []bool{false, true} {
-		c, _ := mintCore(t, journal.Format8, false)
+		c, _ := mintCore(t, journal.Latest(), false)
 		host{c: c}.MarkRefund(handled)
 		ok(t, c.Load(slices.Clone(c.Save())))
 		if last := c.Calls()[len(c.Calls())-1]; !last.Refund || last.Handled != handled || last.ReadOnly {

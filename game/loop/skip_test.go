@@ -154,7 +154,7 @@ func (f *farmRig) configure(c *Config) {
 	c.SeatHold, c.Log = time.Second, slog.New(slog.NewTextHandler(&f.log, nil))
 }
 
-func inFarm(t *testing.T, run func(t *testing.T, f *farmRig)) { inFarmAt(t, journal.Default(), run) }
+func inFarm(t *testing.T, run func(t *testing.T, f *farmRig)) { inFarmAt(t, journal.Latest(), run) }
 
 func inFarmAt(t *testing.T, format journal.Format, run func(t *testing.T, f *farmRig)) {
 	bubble(t, func(t *testing.T) {
@@ -411,7 +411,7 @@ func TestSearchInAGameOnRows(t *testing.T) {
 // A command that fails its tick is answered in that tick, in its place among the replies.
 func TestDroppedCommandIsAnswered(t *testing.T) {
 	const dropped = `"error":"the game did not handle the command","dropped":true}`
-	for _, format := range []journal.Format{journal.Format9, journal.Format10} {
+	for _, format := range []journal.Format{journal.Format9, journal.Latest()} {
 		for _, what := range []string{"boom", "spoil"} { // its handler panics, or Step
 			inFarmAt(t, format, func(t *testing.T, f *farmRig) {
 				a := f.enter("a")
@@ -449,7 +449,7 @@ func TestDroppedCommandNeedsNoReply(t *testing.T) {
 		f := &farmRig{t: t}
 		f.Match, f.sink = startTest(t, func(c *Config) {
 			f.configure(c)
-			c.Format = journal.Format10
+			c.Format = journal.Latest()
 			create := c.Game.New
 			c.Game.New = func(s game.Setup) (game.Match, error) {
 				m, err := create(s)

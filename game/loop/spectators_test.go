@@ -38,7 +38,7 @@ type sleepingDiary struct{ diary }
 func (sleepingDiary) NextDeadline() uint32 { return 0 }
 
 func TestMatchDoesNotSleepForASpectator(t *testing.T) {
-	m := newDiaryMatch(t, journal.Format6)
+	m := newDiaryMatch(t, journal.Latest())
 	m.head.SeatHold, m.head.Store = 1000, false
 	m.def.New = func(game.Setup) (game.Match, error) { return sleepingDiary{}, nil }
 	m.play(journal.Event{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "s", Spectator: true}})
@@ -55,7 +55,7 @@ func TestMatchDoesNotSleepForASpectator(t *testing.T) {
 
 func TestAnonymousSpectatorsGiveWayToTheBackends(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, _ := startTest(t, func(c *Config) { c.Format = journal.Format8 })
+		m, _ := startTest(t, func(c *Config) { c.Format = journal.Latest() })
 		watch := func(id string, w journal.Watch) *link {
 			a := spectator(id)
 			a.Who.Watch = w

@@ -46,7 +46,7 @@ func playerEvent(kind journal.EventKind, number uint32, id string) journal.Event
 }
 
 func TestStandingsKeepLeaversAndAbsentPlayers(t *testing.T) {
-	m := newDiaryMatch(t, journal.Format5)
+	m := newDiaryMatch(t, journal.Latest())
 	m.play(playerEvent(journal.EventExpect, 0, "a"), playerEvent(journal.EventExpect, 0, "absent"))
 	m.play(playerEvent(game.EventJoin, 1, "a"), playerEvent(game.EventJoin, 2, "b"))
 	m.play(playerEvent(game.EventLeave, 2, ""), playerEvent(journal.EventExpect, 0, "backfill"))
@@ -100,7 +100,7 @@ func TestFinalScore(t *testing.T) {
 }
 
 func TestAbsentFromUnattendedGame(t *testing.T) {
-	m := newDiaryMatch(t, journal.Format5)
+	m := newDiaryMatch(t, journal.Latest())
 	m.def.Unattended = true
 	m.play()
 	m.play(playerEvent(journal.EventExpect, 0, "absent"))
@@ -112,7 +112,7 @@ func TestAbsentFromUnattendedGame(t *testing.T) {
 }
 
 func TestLeaversAreBounded(t *testing.T) {
-	for format, want := range map[journal.Format]int{journal.Format4: 16, journal.Format5: contest.MaxLeavers} {
+	for format, want := range map[journal.Format]int{journal.Format4: 16, journal.Latest(): contest.MaxLeavers} {
 		m := newDiaryMatch(t, format)
 		m.play(playerEvent(game.EventJoin, 1, "a"))
 		var events []journal.Event
@@ -121,7 +121,7 @@ func TestLeaversAreBounded(t *testing.T) {
 		}
 		m.play(events...)
 		got := slices.Collect(m.contest.Leavers())
-		if len(got) != want || (got[0].Points == 20) != (format == journal.Format5) {
+		if len(got) != want || (got[0].Points == 20) != (format == journal.Latest()) {
 			t.Errorf("format %d: %d leavers, the first is %+v", format, len(got), got[0])
 		}
 	}
@@ -134,8 +134,8 @@ func TestAbandonedRoundHasStandings(t *testing.T) {
 		want   []Standings
 	}{
 		{journal.Format4, 2, nil},
-		{journal.Format5, 0, nil},
-		{journal.Format5, 2, []Standings{{Round: 1, Tick: 6, Scored: true, Abandoned: true, Lines: []Standing{
+		{journal.Latest(), 0, nil},
+		{journal.Latest(), 2, []Standings{{Round: 1, Tick: 6, Scored: true, Abandoned: true, Lines: []Standing{
 			{Team: 1, Points: 7}, {ID: "b", Points: 20, Left: true, Gone: 2}, {ID: "a", Points: 10, Left: true,
 				Gone: 3},
 		}}}},

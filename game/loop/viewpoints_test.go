@@ -16,7 +16,7 @@ func TestPanicInViewpointCostsOnlyThatViewpoint(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		var log bytes.Buffer
 		m, _ := startTest(t, func(c *Config) {
-			c.Format, c.Log = journal.Format8, slog.New(slog.NewTextHandler(&log, nil))
+			c.Format, c.Log = journal.Latest(), slog.New(slog.NewTextHandler(&log, nil))
 			c.Game.Viewpoint = func(_ game.Match, p game.Player, _ game.Viewpoint) game.Viewpoint {
 				if p.Spectator {
 					panic("unknown spectator")
@@ -58,7 +58,7 @@ func BenchmarkViewpoints(b *testing.B) {
 				return game.Viewpoint{Team: p.Team * (p.Number / 2 % 2)}
 			}
 			c, err := NewCore(def, journal.Header{
-				Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: seats, Format: journal.Format8,
+				Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: seats, Format: journal.Latest(),
 			})
 			if err != nil {
 				b.Fatal(err)
@@ -83,7 +83,7 @@ func BenchmarkViewpoints(b *testing.B) {
 
 func TestSpectatorResumesAtTheirViewpointAfterAFailover(t *testing.T) {
 	bubble(t, func(t *testing.T) {
-		m, s := startTest(t, func(c *Config) { c.Format = journal.Format8 })
+		m, s := startTest(t, func(c *Config) { c.Format = journal.Latest() })
 		a := spectator("referee")
 		a.Who.Watch.Player = "a"
 		player, referee := enter(t, m, "a", who("a")), enter(t, m, "referee", a)

@@ -72,9 +72,9 @@ func TestGrantsBeyondTheLimitAreSentLater(t *testing.T) {
 }
 
 // withTimer returns a vault whose first timer is due in the next tick.
-func withTimer(t *testing.T) *Core {
+func withTimer(t *testing.T, format journal.Format) *Core {
 	c, err := NewCore(vaultRules().Game(), journal.Header{Game: "vault", Version: 1, Hz: 30, Every: 1, Seats: 1,
-		Format: journal.Format6, Store: true, Outbox: true})
+		Format: format, Store: true, Outbox: true})
 	ok(t, err)
 	ok(t, c.Apply(&journal.Record{Tick: 1, Events: []journal.Event{
 		{Kind: game.EventJoin, Player: 1, Join: journal.Join{ID: "a", Lease: 1}},
@@ -94,17 +94,17 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 		}
 		c, err := Upgrade(r.Game(), c.head, c.Save())
 		ok(t, err)
-		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Events: cause.Encode(journal.Format7, skips)}))
+		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1, Events: cause.Encode(c.head.Format, skips)}))
 		ok(t, c.Apply(&journal.Record{Tick: c.tick + 1}))
 		return c
 	}
-	if c := deploy(deploy(deploy(withTimer(t), 2, false), 3, false), 4, true); len(c.Calls()) > 0 {
+	if c := deploy(deploy(deploy(withTimer(t, journal.Latest()), 2, false), 3, false), 4, true); len(c.Calls()) > 0 {
 		t.Error("a timer outlasts two versions without its handler")
 	}
 	for fix := uint32(1); fix <= 3; fix++ {
 		for name, bad := range map[string]*Core{
-			"panic":      deploy(withTimer(t), 2, true, cause.Panicked.For(0), timer),
-			"no handler": deploy(withTimer(t), 2, false),
+			"panic":      deploy(withTimer(t, journal.Latest()), 2, true, cause.Panicked.For(0), timer),
+			"no handler": deploy(withTimer(t, journal.Latest()), 2, false),
 		} {
 			good := deploy(deploy(bad, fix, true), fix, true)
 			if runs := structs.State[vault](good.world).Runs; (bad.Waiting() == 1) != (name == "panic") ||
@@ -117,7 +117,7 @@ func TestTimerWaitsForCodeThatCanRunIt(t *testing.T) {
 
 // A record of v0.5.0 has no decisions, and must lead to the state that it did then.
 func TestEarlierRecordsKeepTheirResults(t *testing.T) {
-	c := withTimer(t)
+	c := withTimer(t, journal.Format6)
 	ok(t, c.Apply(&journal.Record{Tick: 2, Hash: 1}))
 	if g, _ := c.Calls()[0].Grant(); g.From != "" {
 		t.Errorf("the grant is from %s", g.From)
@@ -125,7 +125,8 @@ func TestEarlierRecordsKeepTheirResults(t *testing.T) {
 	refused := pending.EncodeAnswer(nil, calls.Error{Kind: game.ErrCallRefused})
 	refusal := journal.Event{Kind: journal.EventAnswer, Number: 1, Data: refused}
 	ok(t, c.Apply(&journal.Record{Tick: 3, Hash: 1, Events: []journal.Event{refusal}}))
-	panicked, skip := withTimer(t), cause.Encode(journal.Format7, []cause.ID{{Kind: cause.Timer, Number: 1}})
+	panicked := withTimer(t, journal.Format6)
+	skip := cause.Encode(journal.Format7, []cause.ID{{Kind: cause.Timer, Number: 1}})
 	ok(t, panicked.Apply(&journal.Record{Tick: 2, Hash: 1, Events: skip}))
 	if c.Waiting()+len(c.Calls())+panicked.Waiting() > 0 {
 		t.Error("something is kept")
@@ -220,8 +221,8 @@ func TestArrivalThatPanicsWaitsForAFix(t *testing.T) {
 }
 
 func TestWorldWakesForWaitingEvents(t *testing.T) {
-	c := withTimer(t)
-	skips := cause.Encode(journal.Format7, []cause.ID{cause.SaveInvalid.For(1), {Kind: cause.Timer, Number: 1}})
+	c := withTimer(t, journal.Latest())
+	skips := cause.Encode(journal.Latest(), []cause.ID{cause.SaveInvalid.For(1), {Kind: cause.Timer, Number: 1}})
 	ok(t, c.Apply(&journal.Record{Tick: 2, Events: append(skips, journal.Event{Kind: game.EventLeave, Player: 1})}))
 	for range 300 {
 		rec := journal.Record{Tick: c.tick + 1}

@@ -158,7 +158,7 @@ func TestSeveralGames(t *testing.T) {
 	// A cluster that has not confirmed its upgrade guesses the senders of a game in Go.
 	t.Run("a grant in the previous format", func(t *testing.T) {
 		core, err := loop.NewCore(defs[1], journal.Header{Match: "m", Epoch: 1, Game: "cave", Version: 1, Hz: 30,
-			Every: 1, Seats: 4, SeatHold: 1000, Format: journal.Previous})
+			Every: 1, Seats: 4, SeatHold: 1000, Format: journal.Latest()})
 		check(t, err)
 		x := &table{t: t, commands: map[string]uint32{}}
 		x.Manual, err = loop.ContinueManually(loop.Config{ID: "m", Epoch: 2, Game: defs[1], Log: x.log.logger()}, core)

@@ -15,7 +15,7 @@ import (
 func runManually(t *testing.T, def game.Def) (loop.Manual, *loop.Core, *strings.Builder) {
 	t.Helper()
 	core, err := loop.NewCore(def, journal.Header{Match: "m", Game: def.Name, Version: 1, Seed: 1, Hz: 30, Every: 1,
-		Seats: 2, Format: max(journal.Default(), loop.MinFormat(def)), Store: true, LargeSaves: true})
+		Seats: 2, Format: journal.Latest(), Store: true, LargeSaves: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 // Matches of earlier formats keep the lag that their hashes were made with.
 func TestWithheldSamplesAddNoLag(t *testing.T) {
 	for format, want := range map[journal.Format][]float64{
-		journal.Format8: {2.0 / 32, 2.0 / 32, 2.0 / 32}, journal.Format7: {2.0 / 32, 3.0 / 32, 4.0 / 32},
+		journal.Latest(): {2.0 / 32, 2.0 / 32, 2.0 / 32}, journal.Format7: {2.0 / 32, 3.0 / 32, 4.0 / 32},
 	} {
 		var lags []float64
 		def := structs.Rules[rangeState]{

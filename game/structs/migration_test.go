@@ -128,7 +128,7 @@ func newLasting(t *testing.T, def game.Def) *lasting {
 	t.Helper()
 	c, err := loop.NewCore(def, journal.Header{
 		Match: "m", Game: def.Name, Version: def.Version, Hz: 10, Every: 1, Seats: 2, SeatHold: 600, Pause: 1,
-		Format: journal.Format5, Outbox: true, Name: "home", World: true,
+		Format: journal.Latest(), Outbox: true, Name: "home", World: true,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ func TestPauseStopsTimersButNotDates(t *testing.T) {
 	// The recordings of earlier releases have pauses without postponing, and replay as they were played.
 	for postpones, due := range map[bool]uint32{true: 71, false: 51} {
 		clear(rang)
-		head := journal.Header{Game: def.Name, Version: 1, Hz: 10, Every: 1, Seats: 1, Format: journal.Format6}
+		head := journal.Header{Game: def.Name, Version: 1, Hz: 10, Every: 1, Seats: 1, Format: journal.Latest()}
 		core, err := loop.NewCore(def, head)
 		for tick := uint32(1); tick < 80 && err == nil; tick++ {
 			rec := journal.Record{Tick: tick}

@@ -116,7 +116,7 @@ func TestRotationsStayWithoutInput(t *testing.T) {
 func TestExtraAxesAreRepeatedAfterAFailover(t *testing.T) {
 	def := flight().WithDefaults()
 	core, err := loop.NewCore(def, journal.Header{Match: "m", Game: def.Name, Version: 1, Hz: 30, Every: 1, Seats: 2,
-		Format: loop.MinFormat(def)})
+		Format: journal.Latest()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,6 @@ const (
 	Collections = Behavior(journal.Format7) // a game with collections is hashed by parts
 	ExtraAxes   = Behavior(journal.Format7) // game.Input has Extra, also where a game stores it
 	FullLineup  = Behavior(journal.Format7) // the state has all of the lineup, and so the game may read it
-	QueueTerms  = Behavior(journal.Format7) // the match keeps roles, choices and how it is rated
 
 	Amendments      = Behavior(journal.Format8) // every Amendment applies, without a note in the record
 	Attendance      = Behavior(journal.Format8) // each tick counts who is missing

@@ -20,14 +20,6 @@ type Terms struct {
 	RateOnce bool `json:"rate_once,omitempty"` // for all rounds together; see loop.Info.Earlier
 }
 
-// NeededFormat returns the lowest format in which a match keeps all that its terms ask for, or 0.
-func NeededFormat(t Terms) journal.Format {
-	if t.Unrated || t.RateOnce || len(t.Roles)+len(t.Choices) > 0 {
-		return behavior.QueueTerms.Format()
-	}
-	return 0
-}
-
 // SeatsToFill returns Contest.Seats.
 func SeatsToFill(t Terms, optional bool) (n int) {
 	for k := 0; optional && len(t.Teams) > 1 && k < len(t.Teams); k++ {

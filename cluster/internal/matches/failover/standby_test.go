@@ -18,7 +18,7 @@ func TestTheIntroductionIsCutOnlyIfTheFormatNeedsIt(t *testing.T) {
 	g.config.Spec.Settings = []byte(`""`)
 	rest, _ := json.Marshal(g.config)
 	g.config.Spec.Settings = []byte(`"` + strings.Repeat("x", replica.MaxConfig-len(rest)) + `"`)
-	for format, isWhole := range map[journal.Format]bool{journal.Format9: false, journal.Format10: true} {
+	for format, isWhole := range map[journal.Format]bool{journal.Format9: false, journal.Latest(): true} {
 		header := journal.Header{Game: "g", Hz: 30, Every: 1, Seats: 2, Format: format}
 		if err := g.newSource(header, guard.List{Epoch: 1, Since: 1}, true, nil); err != nil {
 			t.Fatal(err)

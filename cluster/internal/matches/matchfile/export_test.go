@@ -12,7 +12,7 @@ import (
 func TestExportLacksDiagnostics(t *testing.T) {
 	f := &File{Description: Description{Status: Running}, Header: journal.Header{
 		Match: "m", Epoch: 1, Game: "adder", Version: 1, Hz: 10, Every: 1, Seats: 2, SeatHold: 600,
-		Format: journal.Format8,
+		Format: journal.Latest(),
 	}}
 	core, err := loop.NewCore(adderGame(1), f.Header)
 	if err != nil {

@@ -57,7 +57,7 @@ var sampleTime = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 // the state's hash.
 func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int, hashes []uint64) {
 	header := journal.Header{Match: "msample", Epoch: 3, Game: "adder", Version: 1, Hz: 10, Every: 1, Seats: 2, SeatHold: 600,
-		Format: journal.Format2}
+		Format: journal.Latest()}
 	core, err := loop.NewCore(adderGame(1), header)
 	if err != nil {
 		t.Fatal(err)

@@ -104,7 +104,7 @@ func (r *Rewind) Over(present *File, m vocab.Match, run bool) (*File, []results.
 func (r *Rewind) AsNew(id string, spec vocab.MatchSpec, format journal.Format, store bool) (*File, error) {
 	head := r.core.Header()
 	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
-	head.Format, head.Key = max(format, loop.MinFormat(r.def)), journal.Key{} // Over gives it a key
+	head.Format, head.Key = format, journal.Key{} // Over gives it a key
 	head.Store, head.Outbox, head.LargeSaves = store, true, store && r.def.LargeSaves
 	blank := &File{Description: Description{Spec: spec}, Header: head}
 	err := sandbox.Run(LoadTime, func() error {

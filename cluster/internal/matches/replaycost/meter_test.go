@@ -29,7 +29,7 @@ func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
 		def := game.Def{Name: "counter", Version: 1, Saves: true, LargeSaves: large,
 			New: func(game.Setup) (game.Match, error) { return &counter{}, nil }}
 		core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30,
-			Every: 1, Seats: 8, Format: journal.Format9, Store: true, LargeSaves: large})
+			Every: 1, Seats: 8, Format: journal.Latest(), Store: true, LargeSaves: large})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,7 +20,7 @@ func TestLargeSettingsReachTheStandby(t *testing.T) {
 	if _, err := NewSource(cfg); !errors.Is(err, ErrConfig) || !strings.Contains(err.Error(), "at most 4096") {
 		t.Errorf("in format 9: %v", err)
 	}
-	cfg.Header.Format = journal.Format10
+	cfg.Header.Format = journal.Latest()
 	if _, err := NewSource(cfg); err != nil {
 		t.Fatal(err)
 	}

@@ -87,7 +87,7 @@ const testMatch = "m0123456789abcdef"
 func testHeader(def game.Def, seats int) journal.Header {
 	def = def.WithDefaults()
 	return journal.Header{Match: testMatch, Epoch: 1, Game: def.Name, Version: def.Version, Seed: 7, Hz: 30, Every: 1,
-		Seats: seats, SeatHold: 100000, Pause: 30}
+		Seats: seats, SeatHold: 100000, Pause: 30, Format: journal.Latest(), Outbox: true}
 }
 
 func gameOf(def game.Def) func(string, uint32) (game.Def, bool) {
@@ -201,16 +201,16 @@ func (o *owner) apply(t tb, rec *journal.Record) {
 func newOwner(t tb, def game.Def, rnd *rand.Rand, players int, change func(*SourceConfig)) *owner {
 	t.Helper()
 	head := testHeader(def, players+2)
-	core, err := loop.NewCore(def, head)
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := &owner{core: core, script: newScript(rnd, players), hashes: map[uint32]uint64{}, past: map[uint32]*script{}}
 	cfg := SourceConfig{Match: testMatch, Header: head, Epoch: 1, Since: 1, Exact: def.Exact,
 		Out: func(string, []byte) bool { return false }, Bulk: func(string, []byte) {}}
 	if change != nil {
 		change(&cfg)
 	}
+	core, err := loop.NewCore(def, cfg.Header)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := &owner{core: core, script: newScript(rnd, players), hashes: map[uint32]uint64{}, past: map[uint32]*script{}}
 	o.lead(t, cfg)
 	return o
 }

@@ -122,14 +122,14 @@ func ledger(name string, driftsAt uint32) game.Def {
 
 func realMatch(t *testing.T, def game.Def) {
 	head := testHeader(def, 4)
-	head.Format = loop.MinFormat(def)
 	var w wire
 	src, err := NewSource(SourceConfig{Match: testMatch, Header: head, Epoch: 1, Since: 1, Exact: def.Exact, Out: w.out, Bulk: w.bulk})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var seen frames
-	cfg := loop.Config{ID: testMatch, Game: def, Seats: 4, Seed: 7, Format: journal.Format1, Replica: src, Log: slog.New(slog.DiscardHandler)}
+	cfg := loop.Config{ID: testMatch, Game: def, Seats: 4, Seed: 7, Dispatch: func() {}, Replica: src,
+		Log: slog.New(slog.DiscardHandler)}
 	m, err := loop.Start(cfg, &seen)
 	if err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -133,7 +134,12 @@ func TestStandsWithOldState(t *testing.T) {
 
 // Where the versions save the same bytes, nobody needs a snapshot.
 func TestNewerRulesWithEqualStates(t *testing.T) {
-	w := newWorld(t, tag.Game(), 1, 3, nil)
+	def := tag.Game()
+	def.Kinds = slices.Clone(def.Kinds)
+	for i := range def.Kinds {
+		def.Kinds[i].Past = false // another version forgets the rows that were remembered
+	}
+	w := newWorld(t, def, 1, 3, nil)
 	next := w.def
 	next.Version, next.Loads = 2, []uint32{1}
 	a, b := w.joinWith("a", next), w.joinWith("b", next)
@@ -259,7 +265,7 @@ func TestMixedVersions(t *testing.T) {
 
 // A promotion raises the format. Another standby holds the state of the earlier one until it has a snapshot.
 func TestPromotionRaisesTheFormat(t *testing.T) {
-	w := newWorld(t, tag.Game(), 1, 3, nil)
+	w := newWorld(t, tag.Game(), 1, 3, func(c *SourceConfig) { c.Header.Format = journal.Format7 })
 	a, b := w.join("a"), w.join("b")
 	w.run(50, false)
 	w.settled()

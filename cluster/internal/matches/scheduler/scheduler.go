@@ -39,7 +39,7 @@ type Config struct {
 
 	ReservedCores float64 // see admission.Node
 
-	// Format returns the format that matches get. nil means journal.Default.
+	// Format returns the format that matches get. nil means journal.Previous.
 	Format func() journal.Format
 	// Connections returns how many connections of players are open here.
 	Connections func() int

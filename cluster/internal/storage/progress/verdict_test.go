@@ -213,7 +213,7 @@ func TestVerdictsOfTheWholeMatch(t *testing.T) {
 		{"going and coming while a further round opens", "a b", 0, "+a +b a5 end 5s -a +a a9 20s end", "a > b; a > b"},
 		{"a leaver returns for the next round", "a b", 2, "+a +b a1 -a +a end 5s a9 end", "b > a*; b > a*"},
 	} {
-		c.check(t, loop.Config{Format: journal.Format8}, true)
+		c.check(t, loop.Config{Format: journal.Latest()}, true)
 	}
 }
 
@@ -222,13 +222,13 @@ func TestChangeOfSidesKeepsALeaverInTheirTeam(t *testing.T) {
 		{"a duel", "a|b", 3, "+a +b b9 -a end 5s swap b9 end 5s b1 end", "b > a*"},
 		{"teams", "a b|c d", 2, "+a +b +c +d c9 -a 20s end 5s swap c9 20s end", "cd > a*b+"},
 	} {
-		c.check(t, loop.Config{Format: journal.Format8, Terms: loop.Terms{RateOnce: true}}, true)
+		c.check(t, loop.Config{Format: journal.Latest(), Terms: loop.Terms{RateOnce: true}}, true)
 	}
 }
 
 func TestScoresThatCarryOver(t *testing.T) {
 	const comeback = "+a +b a1 end 5s a2 end 5s b1 end 5s b2 end 5s b3 end"
-	cfg := loop.Config{Format: journal.Format8, Game: game.Def{Intermission: true}}
+	cfg := loop.Config{Format: journal.Latest(), Game: game.Def{Intermission: true}}
 	contest{"each round", "a b", 5, comeback, "a > b; a > b; b > a; b > a; b > a"}.check(t, cfg, true)
 	contest{"a further round without a point", "a b", 0, "+a +b a5 end 7s ~a -b", "a > b; unplayed ab"}.
 		check(t, cfg, true)
@@ -258,7 +258,7 @@ func TestMatchIsRatedOnce(t *testing.T) {
 // Without a format, it does so in that of the last release and in the latest.
 func (c contest) check(t *testing.T, cfg loop.Config, moves bool) {
 	if cfg.Format == 0 {
-		cfg.Format = journal.Default()
+		cfg.Format = journal.Previous
 		c.check(t, cfg, moves)
 		cfg.Format, moves = journal.Latest(), true
 	}

@@ -75,7 +75,7 @@ func reshaped[S, Hero any](loaded func(*S)) game.Def {
 
 func stored(t *testing.T, def game.Def) *matchfile.File {
 	head := journal.Header{Match: "m", Game: "town", Version: def.Version, Hz: 10, Every: 1, Seats: 2, SeatHold: 10,
-		Format: journal.Format5, Store: true, Outbox: true, Name: "home", World: true}
+		Format: journal.Latest(), Store: true, Outbox: true, Name: "home", World: true}
 	core, err := loop.NewCore(def, head)
 	if err == nil {
 		err = core.Apply(&journal.Record{Tick: 1, Events: []journal.Event{

@@ -68,7 +68,7 @@ func TestSimANewNameOutlastsItsNode(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-				growWithRenames(w, name != "crash" && name != "stop", journal.Format10)
+				growWithRenames(w, name != "crash" && name != "stop", journal.Latest())
 				match, _ := seatTwo(w)
 				renameBoth(w, match, "Ada")
 				fault(w, ownerOf(w, match))

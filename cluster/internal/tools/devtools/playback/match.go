@@ -56,7 +56,7 @@ func (p *playback) open(id string) (*loop.Core, error) {
 	def := p.def()
 	core, err := loop.NewCore(def, journal.Header{
 		Match: id, Epoch: 1, Game: def.Name, Version: def.Version, Hz: def.Hz, Every: def.Every, Seats: game.MostSeats,
-		SeatHold: math.MaxUint32, Pause: -1, Format: journal.Format2,
+		SeatHold: math.MaxUint32, Pause: -1, Format: journal.Latest(),
 	})
 	if err != nil {
 		return nil, err

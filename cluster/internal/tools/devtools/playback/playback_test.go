@@ -54,7 +54,7 @@ func definition(speed int32, step func(*game.Tick)) game.Def {
 // recorded makes the recording of a match of two players, from a tick on, with a state every 30.
 func recorded(t *testing.T, def game.Def, from, to uint32) []byte {
 	t.Helper()
-	head := journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: def.Version, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 30, Pause: 30, Format: journal.Format2}
+	head := journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: def.Version, Seed: 3, Hz: 30, Every: 1, Seats: 4, SeatHold: 30, Pause: 30, Format: journal.Latest()}
 	core, err := loop.NewCore(def, head)
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func TestPlaysPastATimerThatWasDropped(t *testing.T) {
 		Join:     func(_ *fuse, t *structs.Tick, _ game.Player) { t.After(0, fuse{}) },
 		Handlers: []structs.Handler[fuse]{structs.Timer(func(*fuse, *structs.Tick, fuse) { panic("bang") })},
 	}.Game()
-	head := journal.Header{Match: "m", Game: "fuse", Version: 1, Hz: 30, Every: 1, Seats: 1, Format: journal.Format5}
+	head := journal.Header{Match: "m", Game: "fuse", Version: 1, Hz: 30, Every: 1, Seats: 1, Format: journal.Latest()}
 	var file bytes.Buffer
 	core, err := loop.NewCore(def, head)
 	w, failed := journal.NewWriter(&file, head)

@@ -90,7 +90,7 @@ func (c *chronicle) Step(t *game.Tick) {
 // The commits of releases.
 const thirdRelease, fourthRelease, fifthRelease = "474c762", "ba55478c", "b0b1f30e"
 const seventhRelease, eighthRelease = "4e77b4b4", "40fc204c"
-const ninthRelease = "dfba0691"
+const ninthRelease, tenthRelease = "dfba0691", "0d35825c"
 
 // chronicleRecords returns the ticks of a match, with every kind of event that a release wrote in a format.
 func chronicleRecords(release string, format journal.Format) []journal.Record {
@@ -187,6 +187,15 @@ func chronicleRecords(release string, format journal.Format) []journal.Record {
 			records[6+i].Events = append(records[6+i].Events, e)
 		}
 	}
+	if format >= journal.Format11 {
+		for i, e := range []journal.Event{
+			{Kind: journal.EventYield, Player: 1},
+			{Kind: journal.EventOversized, Player: 1, Number: 4},
+			{Kind: game.EventSave, Player: 1, Join: journal.Join{Save: "current", Lease: 9, Receipts: "receipt3"}},
+		} {
+			records[7+i].Events = append(records[7+i].Events, e)
+		}
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}
@@ -205,6 +214,11 @@ func recordChronicle(t *testing.T, release string, format journal.Format) []byte
 	}
 	if format >= journal.Format5 {
 		head.Store, head.Outbox, head.LargeSaves, head.Name, head.World = true, true, true, "hall", true
+	}
+	if format >= journal.Format11 { // no seat of a world yields its save
+		head.World = false
+		head.Pinned, head.LargePayloads = true, true
+		head.Static = "\x01\x03\x00\xfc\xffmap" // one stored block
 	}
 	var file bytes.Buffer
 	w, err := journal.NewWriter(&file, head)
@@ -249,6 +263,7 @@ func TestReleasedFormats(t *testing.T) {
 		{seventhRelease, 8, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{eighthRelease, 9, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{ninthRelease, 10, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
+		{tenthRelease, 11, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 	} {
 		release, format, notes := sample.release, sample.format, sample.notes
 		t.Run(fmt.Sprint(release, "/", format), func(t *testing.T) {

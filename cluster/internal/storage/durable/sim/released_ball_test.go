@@ -26,10 +26,11 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// These tests open what v0.8.0 and v0.9.0 stored; see README.md in their folders.
+// These tests open what v0.8.0 to v0.10.0 stored; see README.md in their folders.
 const (
 	eighthRelease release = "../../../../testdata/40fc204c"
 	ninthRelease  release = "../../../../testdata/dfba0691"
+	tenthRelease  release = "../../../../testdata/0d35825c"
 )
 
 type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string)
@@ -37,7 +38,7 @@ type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]strin
 // openBalls runs a test with version 2 of the game on a copy of a data folder, with and without a confirmed upgrade.
 // load returns that folder, and the address of its store.
 func openBalls(t *testing.T, load func(release, *testing.T) (data, address string), test ballTest) {
-	for _, r := range []release{eighthRelease, ninthRelease} {
+	for _, r := range []release{eighthRelease, ninthRelease, tenthRelease} {
 		t.Run(filepath.Base(string(r)), func(t *testing.T) { r.openBalls(t, load, test) })
 	}
 }
@@ -207,6 +208,44 @@ func TestReleasedOperators(t *testing.T) {
 	who, err := list.Identify(&http.Request{}, names["key"])
 	if err != nil || who == nil || who.Name != "olga" || fmt.Sprint(who.Role) != "support" {
 		t.Errorf("the key is of %+v, %v", who, err)
+	}
+}
+
+// A person's link holds for as long as the file has their entry.
+func TestSimReleasedLinkOfAnOperator(t *testing.T) {
+	for r, want := range map[release]int{tenthRelease: http.StatusOK, ninthRelease: http.StatusUnauthorized} {
+		simtest.Run(t, 1, func(sim *simtest.World) {
+			w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) {
+				c.Games, c.SecretFile, c.Store = ballGames[ballSilver](2), "", ""
+				c.Operators = r.path("operators.json")
+			}}
+			names := tenthRelease.names(w.T, "written")
+			n := w.Boot(w.Backup(tenthRelease.path("data")))
+			time.Sleep(5 * time.Second)
+			if status, body := fetch(w, n, "/v1/replays/"+names["link of olga"]); status != want {
+				w.T.Errorf("with the operators of %s: %d %s", r, status, body)
+			}
+		})
+	}
+}
+
+// The file has both sales only as records, and says so.
+func TestSimReleasedCommandsWithoutState(t *testing.T) {
+	r := release(tenthRelease.path("stall"))
+	for _, c := range []struct {
+		version uint32
+		price   int32
+	}{{1, 100}, {2, 1}} {
+		simtest.Run(t, 1, func(sim *simtest.World) {
+			games := stallGame(c.version, c.price, 257<<10, false)
+			w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) { c.Games = games }}
+			names := r.names(w.T, "written")
+			n := w.Boot(w.Backup(r.path()))
+			gold := watchDice(w, n, names["match"]).roll.Load()
+			if logged := w.Log.Has("has changed the match"); gold != 2*c.price || logged != (c.version == 2) {
+				w.Fail("version %d: %d gold; a change is logged: %t", c.version, gold, logged)
+			}
+		})
 	}
 }
 

@@ -93,9 +93,6 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 	if done, err = target.Install(); err != nil {
 		return nil, done, err
 	}
-	for _, warning := range done.Warnings {
-		fmt.Fprintln(c.Stderr, "warning:", warning)
-	}
 	return p, done, listIfOutside(p, target.Dir)
 }
 
@@ -126,14 +123,11 @@ func setUpPackage(c *server.Call, program, dir string) error {
 	if err := listIfOutside(p, dir); err != nil {
 		return err
 	}
-	changed, warnings, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
+	changed, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
 		return develop.Types(c.Context, p, "", game, lang)
 	})
 	for _, path := range changed {
 		fmt.Fprintln(c.Stderr, "wrote the types in", path)
-	}
-	for _, warning := range warnings {
-		fmt.Fprintln(c.Stderr, "warning:", warning)
 	}
 	if errors.Is(err, enums.ErrShown) { // the server would build, and have other values than its client
 		return err

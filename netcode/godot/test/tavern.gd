@@ -156,19 +156,6 @@ class _PlayerInput:
 		return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), (1 if run else 0))
 
 
-static var _has_warned := false
-
-
-## Encodes the game's input from its fields, in the order of the Go struct.
-## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
-static func input(x := 0.0, y := 0.0, run := false) -> OvertimeControls:
-	if not _has_warned and OS.is_debug_build():
-		_has_warned = true
-		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
-				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
-	return OvertimeControls.new(Vector4i(OvertimeControls.axis(x), OvertimeControls.axis(y), 0, 0), (1 if run else 0))
-
-
 ## The struct Heard of the state.
 class _HeardState extends OvertimeState:
 	## The field x.

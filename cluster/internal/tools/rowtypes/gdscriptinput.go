@@ -3,7 +3,6 @@ package rowtypes
 import (
 	"cmp"
 	"fmt"
-	"strings"
 )
 
 // gdInput writes the class of the game's input. GDScript has no named arguments, so scripts set its fields instead.
@@ -31,31 +30,6 @@ func gdInput(s *source, m model) {
 	encode := taken.unique("to_controls")
 	s.line("\n\t## Encodes the input, for [member OvertimeMatch.controls].")
 	s.line("\tfunc %s() -> OvertimeControls:\n\t\treturn %s", encode, gdControls(m.input, fields))
-	gdPositionalInput(s, m.input, fmt.Sprintf("Set the fields of a %s.new(), and return its %s().", class, encode))
-}
-
-// gdPositionalInput writes the function input, which released scripts call. Its warning needs nothing from the addon,
-// because a project's addon may be older than its types.
-func gdPositionalInput(s *source, input []control, advice string) {
-	var list, parameters []string
-	taken := reserve(gdKeywords, gdRowMembers, "input")
-	for _, c := range input {
-		name := taken.unique(identifier(snake(c.words), "value"))
-		zero := map[string]string{"b": "false", "i": "0", "f": "0.0", "a": "0.0"}[c.code]
-		if c.components > 0 {
-			zero = spatialTypes[c.components] + "()"
-		}
-		list, parameters = append(list, name), append(parameters, name+" := "+zero)
-	}
-	s.line("\n\nstatic var _has_warned := false")
-	s.line("\n\n## Encodes the game's input from its fields, in the order of the Go struct.")
-	s.line("## @deprecated: %s", advice)
-	s.line("static func input(%s) -> OvertimeControls:", strings.Join(parameters, ", "))
-	s.line("\tif not _has_warned and OS.is_debug_build():\n\t\t_has_warned = true")
-	s.line("\t\tpush_warning(%s\n\t\t\t\t+ %s)",
-		quote("input() takes its arguments by position, so a new field in the Go struct can shift them. "),
-		quote(advice))
-	s.line("\treturn %s", gdControls(input, list))
 }
 
 // gdControls returns the expression that encodes the input from one variable for each field.

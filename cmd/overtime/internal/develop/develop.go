@@ -328,7 +328,7 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 		d.say("client", "%v", err)
 	}
 	var others []string
-	changed, warnings, err := RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
+	changed, err = RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
 		types, err := typesOf(ctx, d.Project, running, game, lang)
 		if errors.Is(err, errSiblingGame) && !slices.Contains(others, game) {
 			others = append(others, game)
@@ -340,9 +340,6 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 	}
 	for _, path := range changed {
 		d.say("", "wrote the types in %s", path)
-	}
-	for _, warning := range warnings {
-		d.say("types", "%s", warning)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.say("types", "%v", err)

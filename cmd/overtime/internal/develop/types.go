@@ -28,10 +28,7 @@ func clientRoots(p *project.Project) []string {
 }
 
 // RewriteTypes updates every file below some folders that "overtime types" has written, and returns those that changed.
-// The warnings name the calls in scripts whose arguments the update has shifted.
-func RewriteTypes(
-	dirs []string, generate func(game, lang string) ([]byte, error),
-) (changed, warnings []string, err error) {
+func RewriteTypes(dirs []string, generate func(game, lang string) ([]byte, error)) (changed []string, err error) {
 	var errs []error
 	for _, dir := range dirs {
 		for _, f := range engines.FindGenerated(dir) {
@@ -40,7 +37,6 @@ func RewriteTypes(
 			if err == nil && !bytes.Equal(bytes.ReplaceAll(old, []byte("\r\n"), []byte("\n")), types) {
 				if err = os.WriteFile(f.Path, types, 0o644); err == nil {
 					changed = append(changed, f.Path)
-					warnings = append(warnings, engines.ShiftedInput(dir, f.Path, old, types)...)
 				}
 			}
 			if err != nil && !errors.Is(err, errSiblingGame) {
@@ -48,7 +44,7 @@ func RewriteTypes(
 			}
 		}
 	}
-	return changed, warnings, errors.Join(errs...)
+	return changed, errors.Join(errs...)
 }
 
 // typesOf returns the types of a game of a running program. Its server has them only in TypeScript.

@@ -51,7 +51,7 @@ func TestRewriteTypes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	changed, _, err := RewriteTypes(clientRoots(&project.Project{Root: root}), generate)
+	changed, err := RewriteTypes(clientRoots(&project.Project{Root: root}), generate)
 	if err == nil || !strings.HasSuffix(err.Error(), "a.gd: unknown game") || len(changed) != 4 {
 		t.Errorf("changed %q, %v", changed, err)
 	}
@@ -73,7 +73,7 @@ func TestTypesOfAGameThatTheProgramLacks(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, p.HasSiblings = range []bool{false, true} {
-			changed, _, err := RewriteTypes(clientRoots(p), func(game, lang string) ([]byte, error) {
+			changed, err := RewriteTypes(clientRoots(p), func(game, lang string) ([]byte, error) {
 				return typesOf(t.Context(), p, running, game, lang)
 			})
 			if changed != nil || p.HasSiblings && err != nil || !p.HasSiblings && !errors.Is(err, errUnknownGame) {

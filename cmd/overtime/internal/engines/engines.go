@@ -94,8 +94,7 @@ type Project struct {
 // Installed names the game and what Install has written, by paths in the project.
 type Installed struct {
 	Game, Types    string
-	Client, Sample string   // "" if there is none
-	Warnings       []string // see ShiftedInput
+	Client, Sample string // "" if there is none
 }
 
 // fileSet has the contents of files by their paths.
@@ -147,8 +146,6 @@ func (p *Project) Install() (done Installed, err error) {
 			return done, err
 		}
 	}
-	old, _ := os.ReadFile(p.path(done.Types)) // a new project has none
-	done.Warnings = ShiftedInput(p.Dir, done.Types, old, p.Types)
 	added[done.Types] = p.Types
 	maps.Copy(added, client)
 	return done, p.write(added)

@@ -55,19 +55,6 @@ class _PlayerInput:
 		return OvertimeControls.new(Vector4i(OvertimeControls.axis(drift.x), OvertimeControls.axis(drift.y), OvertimeControls.axis(drift.z), OvertimeControls.axis(look.x)), 0, [OvertimeControls.axis(look.y), OvertimeControls.axis(look.z), OvertimeControls.axis(look.w), OvertimeControls.axis(goal.x), OvertimeControls.axis(goal.y)])
 
 
-static var _has_warned := false
-
-
-## Encodes the game's input from its fields, in the order of the Go struct.
-## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
-static func input(drift := Vector3(), look := Quaternion(), goal := Vector2()) -> OvertimeControls:
-	if not _has_warned and OS.is_debug_build():
-		_has_warned = true
-		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
-				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
-	return OvertimeControls.new(Vector4i(OvertimeControls.axis(drift.x), OvertimeControls.axis(drift.y), OvertimeControls.axis(drift.z), OvertimeControls.axis(look.x)), 0, [OvertimeControls.axis(look.y), OvertimeControls.axis(look.z), OvertimeControls.axis(look.w), OvertimeControls.axis(goal.x), OvertimeControls.axis(goal.y)])
-
-
 ## The struct drone of the state.
 class _DroneState extends OvertimeState:
 	## The field number.

@@ -68,19 +68,6 @@ class _PlayerInput:
 		return OvertimeControls.new(Vector4i(OvertimeControls.axis(thrust), OvertimeControls.angle(aim), (slot), 0), (1 if fire else 0) | (2 if lock else 0))
 
 
-static var _has_warned := false
-
-
-## Encodes the game's input from its fields, in the order of the Go struct.
-## @deprecated: Set the fields of a PlayerInput.new(), and return its to_controls().
-static func input(fire := false, thrust := 0.0, aim := 0.0, lock := false, slot := 0) -> OvertimeControls:
-	if not _has_warned and OS.is_debug_build():
-		_has_warned = true
-		push_warning("input() takes its arguments by position, so a new field in the Go struct can shift them. "
-				+ "Set the fields of a PlayerInput.new(), and return its to_controls().")
-	return OvertimeControls.new(Vector4i(OvertimeControls.axis(thrust), OvertimeControls.angle(aim), (slot), 0), (1 if fire else 0) | (2 if lock else 0))
-
-
 ## The struct ship of the state.
 class _ShipState extends OvertimeState:
 	## The field number.

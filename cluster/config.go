@@ -301,7 +301,7 @@ type Config struct {
 	StopWithin time.Duration
 
 	// AddressRate limits the HTTP requests per second from each client address, which many players may share. The
-	// default is 30 times PlayerRate, or PlayerRate itself if that is below 10.
+	// default is 30 times PlayerRate.
 	AddressRate int
 
 	// AddressCodes is the burst of wrong room codes allowed from each client address. The default is 400.

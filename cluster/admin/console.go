@@ -45,10 +45,10 @@ func (s *Server) consoleSession(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, r, errNoPath)
 		return
 	}
-	operations, readOnly := []string{}, true
+	operations := []string{}
 	for _, route := range s.table {
 		if route.name != "" && who.may(route) {
-			operations, readOnly = append(operations, route.name), readOnly && !route.changes()
+			operations = append(operations, route.name)
 		}
 	}
 	name, role := who.names()
@@ -56,7 +56,6 @@ func (s *Server) consoleSession(w http.ResponseWriter, r *http.Request) {
 		"who":         name,
 		"role":        role,
 		"operations":  operations,
-		"read_only":   readOnly,
 		"development": s.cfg.Development,
 		"games":       slices.Sorted(maps.Keys(s.cfg.Node.Counters().Games)),
 	})

@@ -37,7 +37,7 @@ func TestConsoleSession(t *testing.T) {
 		for key, readOnly := range map[string]bool{"operator": false, "reader": true} {
 			got := call(s, "GET", "/console/session", "", "Authorization", "Bearer "+key).Body.String()
 			if !strings.Contains(got, fmt.Sprintf(`"development":%t`, development)) ||
-				!strings.Contains(got, fmt.Sprintf(`"read_only":%t`, readOnly)) {
+				strings.Contains(got, `"drainNode"`) == readOnly {
 				t.Errorf("development %t, key %s: %s", development, key, got)
 			}
 		}

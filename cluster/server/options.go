@@ -162,7 +162,7 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 	f.IntVar(&o.PlayerRate, "player-rate", cmp.Or(o.PlayerRate, 10),
 		"HTTP requests per second per player; the burst is six times this")
 	f.IntVar(&o.AddressRate, "address-rate", o.AddressRate,
-		"HTTP requests per second per client address; by default 30 times --player-rate, or equal to one below 10")
+		"HTTP requests per second per client address; by default 30 times --player-rate")
 	f.IntVar(&o.AddressCodes, "address-codes", cmp.Or(o.AddressCodes, 400),
 		"burst of wrong room codes per client address; after it, one is allowed every 3s")
 	f.IntVar(&o.AddressMatches, "address-matches", o.AddressMatches,

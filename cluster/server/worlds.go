@@ -131,7 +131,7 @@ func (w *worldsCall) request(path string, in, out any) error {
 		var problem struct{ Type, Detail string }
 		_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&problem) // else the status has to do
 		if err = errors.New(cmp.Or(problem.Detail, resp.Status)); strings.HasSuffix(problem.Type, ":no-such-path") {
-			err = errors.New("the server has no game with worlds, or runs an earlier release of Overtime")
+			err = errors.New("the server has no game with worlds")
 		}
 	}
 	if err != nil {

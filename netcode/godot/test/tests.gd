@@ -521,12 +521,7 @@ func _test_unheld_calls() -> void:
 
 func _test_exports() -> void:
 	var session := Session.new()
-	_check(session._unanswered(HTTPRequest.RESULT_NO_RESPONSE, Session.DELETE, "Web").error == null,
-			"on the web, a deletion without readable headers has succeeded")
-	_check(session._unanswered(HTTPRequest.RESULT_CONNECTION_ERROR, Session.DELETE, "Web").error != null
-			and session._unanswered(HTTPRequest.RESULT_NO_RESPONSE, Session.DELETE, "Linux").error != null,
-			"a deletion without a response has failed")
-	var offline := session._unanswered(HTTPRequest.RESULT_CANT_RESOLVE, Session.POST, "Android")
+	var offline := session._unanswered(HTTPRequest.RESULT_CANT_RESOLVE, "Android")
 	_check("INTERNET" in Session.Code._last_hint and "INTERNET" not in offline.error.text,
 			"on Android, the log names the permission, and the player's error does not")
 

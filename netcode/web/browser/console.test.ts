@@ -301,7 +301,7 @@ describe('the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
-  test('whoever may only read is told so, also by a node of v0.4.0', async () => {
+  test('whoever may only read is told so, also if the console cannot ask for their role', async () => {
     const { page, problems } = await open(1440, 900);
     await page.route('**/console/session', (r) => r.fulfill({ status: 404 }));
     await page.goto(server.admin);
@@ -611,7 +611,7 @@ describe('support in the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
-  test('a player is shown while the database is down, and by a node of v0.4.0', async () => {
+  test('a player is shown while the database is down, and with a save that is not JSON', async () => {
     await absent('dan', 'Dan');
     const { page, panel } = await desk(1440, KEY, '#player/dan');
     await shows(panel, 'Gold', '10');
@@ -620,12 +620,14 @@ describe('support in the console', { concurrency: true }, () => {
     await panel.getByText('The store is unavailable.').waitFor();
     await shows(panel, 'Gold', '10');
     const saves = { farm: btoa(`{"Gold":${ODD}}`), rows: btoa('\xff\0') };
-    const old = { player_id: 'dan', name: 'Dan', scores: {}, ratings: {}, saves, matches: ['m1'] };
-    await page.route('**/v1/players/dan', (r) => r.fulfill({ json: old }));
+    const save_records = { farm: { revision: '1' }, rows: { revision: '1' } };
+    const seated = { matches: ['m1'], places: [{ match_id: 'm1' }] };
+    const dan = { player_id: 'dan', name: 'Dan', scores: {}, ratings: {}, saves, save_records, ...seated };
+    await page.route('**/v1/players/dan', (r) => r.fulfill({ json: dan }));
     await shows(panel, 'Gold', ODD);
     await panel.getByText('2 bytes').waitFor();
     await panel.getByRole('link', { name: 'm1' }).waitFor();
-    assert.equal(await panel.getByRole('button', { name: 'Correct' }).count(), 0);
+    assert.equal(await panel.getByRole('button', { name: 'Correct' }).count(), 1);
   });
 });
 

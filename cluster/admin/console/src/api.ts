@@ -2,13 +2,13 @@
 
 import type { Json } from './json.js';
 
-/** What the node says about the caller and about itself. Nodes of earlier releases send no who, role or operations. */
+/** What the node says about the caller and about itself. */
 export interface Session {
   /** Empty for a shared key, or none. */
-  who?: string;
-  role?: string;
+  who: string;
+  role: string;
   /** The operationIds that the caller may use. */
-  operations?: string[];
+  operations: string[];
   development: boolean;
   games: string[];
 }
@@ -196,7 +196,6 @@ export interface GrantKind {
   example?: Json;
 }
 
-/** Nodes of v0.4.0 send no save_records, places or grants. */
 export interface Player {
   player_id: string;
   name: string;
@@ -207,8 +206,8 @@ export interface Player {
   saves: Record<string, string>;
   matches: string[];
   ban?: Ban;
-  save_records?: Record<string, { revision: string }>;
-  places?: Place[];
+  save_records: Record<string, { revision: string }>;
+  places: Place[];
   grants?: Grant[];
   delivered_grants?: Grant[];
   stable_id?: string;

@@ -97,7 +97,7 @@ function makeSave(name: string, now: () => Player): Row<string> {
         body.replaceChildren(value !== undefined ? fields(value, opened)
           : el('p', 'dim', `${count(atob(save).length, 'byte')} in a format of the game's own.`));
       }
-      correct.hidden = !isJson || !now().save_records;
+      correct.hidden = !isJson;
     },
   };
 }
@@ -157,7 +157,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     text(banned, p.ban ? describeBan(p.ban) : '');
     text(needs(p.ban ? 'unbanPlayer' : 'banPlayer', ban), p.ban ? 'Lift the ban' : 'Ban');
     annul.hidden = !p.ban || !offers('/v1/players/{id}/annul');
-    places.show(p.places ?? p.matches.map((match_id) => ({ match_id })));
+    places.show(p.places);
     grants.show(p.grants ?? []);
     delivered.show(p.delivered_grants ?? []);
     saves.show(Object.keys(p.saves));

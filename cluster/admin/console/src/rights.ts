@@ -3,9 +3,9 @@
 import { kind } from './dom.js';
 import { session } from './feed.js';
 
-/** Whether the caller may use an operationId. Until the node has answered, none; if it does not tell, all. */
+/** Whether the caller may use an operationId. Until the node has answered, none; if it cannot be asked, all. */
 export function may(operation: string): boolean {
-  return session.value?.operations?.includes(operation) ?? (session.value ?? session.trouble) !== undefined;
+  return session.value?.operations.includes(operation) ?? session.trouble !== undefined;
 }
 
 /** Shows an element only to those who may use an operation. In index.html, the attribute data-needs does that. */

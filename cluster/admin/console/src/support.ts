@@ -161,7 +161,7 @@ function listDifferences(from: Json | undefined, to: Json | undefined): string[]
 
 export function correctSave(p: Player, name: string): void {
   let base = decodeSave(p.saves[name]!);
-  let revision = p.save_records![name]!.revision;
+  let revision = p.save_records[name]!.revision;
   const editor = new Editor(base ?? null);
   const evict = Object.assign(el('input'), { type: 'checkbox' });
   const seated = el('label', 'check', evict, 'Evict the player first: they leave the matches that have this save');
@@ -178,7 +178,7 @@ export function correctSave(p: Player, name: string): void {
       'Check the fields, and confirm again.'];
     editor.show(merged);
     base = theirs;
-    revision = now.save_records?.[name]?.revision ?? revision;
+    revision = now.save_records[name]?.revision ?? revision;
     return new Refusal('save-changed', lines.join('\n'));
   }
 

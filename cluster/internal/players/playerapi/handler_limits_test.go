@@ -108,7 +108,7 @@ func TestHandlerHasCORS(t *testing.T) {
 // The test's requests come from loopback, like those of nginx, which passes a client's Forwarded header on.
 func TestHandlerHasRateLimit(t *testing.T) {
 	simtest.Loopback(t, func(t *testing.T) {
-		n, _, _ := startWithHandler(t, func(c *cluster.Config) { c.PlayerRate = 1 })
+		n, _, _ := startWithHandler(t, func(c *cluster.Config) { c.PlayerRate, c.AddressRate = 1, 1 })
 		client := []string{"X-Forwarded-For", "203.0.113.9", "Forwarded", "for=127.0.0.1"}
 		nodetest.Eventually(t, "a request is refused", func() bool {
 			return nodetest.Do(t, "POST", n.URL()+"/rooms", "", client...).Status == http.StatusTooManyRequests

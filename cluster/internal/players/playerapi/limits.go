@@ -112,9 +112,6 @@ type limits struct {
 func newLimits(cfg Limits, state matchState) *limits {
 	rate := cmp.Or(cfg.PlayerRate, defaultRate)
 	crowd := cmp.Or(cfg.AddressRate, crowdRate*rate)
-	if cfg.AddressRate == 0 && rate < defaultRate { // up to v0.3.0, that was how to tighten the limit of an address
-		crowd = rate
-	}
 	var reserve *admin.Limiter
 	if n := crowd / reserveShare; n > 0 {
 		reserve = admin.NewLimiter(n, burstSeconds*n, tableSize)

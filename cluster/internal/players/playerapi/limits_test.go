@@ -49,7 +49,8 @@ func TestRequestLimits(t *testing.T) {
 		wantPassed(t, "the crowd's reserve", 450, 10_000, func(i int) bool { return ask(pupil(i%crowd), "GET") })
 
 		l = newLimits(Limits{PlayerRate: 1}, nil)
-		wantPassed(t, "a lowered rate", 6, 100, func(i int) bool { return ask(pupil(i), "GET") })
+		wantPassed(t, "a lowered rate", 6, 100, func(int) bool { return ask(pupil(0), "GET") })
+		wantPassed(t, "the others at that address", 100, 100, func(i int) bool { return ask(pupil(1+i), "GET") })
 	})
 }
 

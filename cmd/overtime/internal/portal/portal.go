@@ -67,12 +67,6 @@ func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 	if s.files["index.html"] == nil {
 		return nil, errors.New("it has no index.html")
 	}
-	for _, name := range s.names() {
-		if served[name] == nil && isOldClient(name, s.files[name]) {
-			return nil, fmt.Errorf("%s has an overtime-client that cannot be pointed at a server: "+
-				"update that package, and build again", name)
-		}
-	}
 	if s.mentions("overtime.js") {
 		maps.Copy(s.files, served) // a server prefers these to the page's own too
 	}

@@ -19,7 +19,7 @@ func folder(files map[string]string) fstest.MapFS {
 	return all
 }
 
-var client = map[string][]byte{"overtime.js": []byte("overtime.seat " + serverMeta), "overtime-predict.js": {}}
+var client = map[string][]byte{"overtime.js": []byte(serverMeta), "overtime-predict.js": {}}
 
 // pack returns the contents of the zip file of a web client.
 func pack(files map[string]string) (packed map[string]string, warnings []string, err error) {
@@ -124,11 +124,10 @@ func TestUnfitClientsAreRefused(t *testing.T) {
 		many[fmt.Sprint(i)] = ""
 	}
 	for want, files := range map[string]map[string]string{
-		"no index.html":       {"dist/index.html": index},
-		"1000 files":          many, // with the two of the client
-		"240 characters":      {"index.html": index, strings.Repeat("a/", 120) + "b": ""},
-		"update that package": {"index.html": index, "lib/overtime.js": "overtime.seat"},
-		"build it first":      {"index.html": "<h1>The web client is not built yet</h1>"},
+		"no index.html":  {"dist/index.html": index},
+		"1000 files":     many, // with the two of the client
+		"240 characters": {"index.html": index, strings.Repeat("a/", 120) + "b": ""},
+		"build it first": {"index.html": "<h1>The web client is not built yet</h1>"},
 	} {
 		if _, _, err := pack(files); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

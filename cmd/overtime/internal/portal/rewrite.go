@@ -49,12 +49,6 @@ func (s *Site) mentions(text string) bool {
 	})
 }
 
-// isOldClient reports whether a file contains Overtime's client in a version that does not read the meta elements.
-func isOldClient(name string, content []byte) bool {
-	has := func(text string) bool { return bytes.Contains(content, []byte(text)) }
-	return (isPage(name) || isScript(name)) && has("overtime.seat") && !has(serverMeta)
-}
-
 // NeedsVersion reports whether the web client takes its version from the server, which is wrong for a copy that stays
 // on a portal while the server is updated.
 func (s *Site) NeedsVersion() bool { return s.mentions(".useServedVersion(") }

@@ -335,7 +335,7 @@ func _ask(node: String, patience: float, method: HTTPClient.Method, path: String
 		return Answer.new(OvertimeError.new("%s responded with a redirect" % path, redirect))
 	if result[0] != HTTPRequest.RESULT_SUCCESS:
 		var failure: int = result[0]
-		return _unanswered(failure, method, OS.get_name(), node)
+		return _unanswered(failure, OS.get_name(), node)
 	var status: int = result[1]
 	var content: PackedByteArray = result[3]
 	var response := content.get_string_from_utf8()
@@ -353,11 +353,7 @@ func _held_seconds(path: String) -> int:
 	return 0
 
 
-func _unanswered(failure: int, method: HTTPClient.Method, platform: String, node := url) -> Answer:
-	# A web export reports this if the page may read none of the headers, as with the 204 of an older server at another
-	# origin. The server's errors all have a Content-Type, and a broken connection is another failure.
-	if platform == "Web" and failure == HTTPRequest.RESULT_NO_RESPONSE and method == DELETE:
-		return Answer.new()
+func _unanswered(failure: int, platform: String, node := url) -> Answer:
 	var cause: String = FAILURES.get(failure, "no connection")
 	if failure in [HTTPRequest.RESULT_CANT_CONNECT, HTTPRequest.RESULT_CANT_RESOLVE]:
 		cause += Code.network_hint(platform)

@@ -7,23 +7,16 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/game/loop"
 )
 
 // truncatedCounter names the counter of a field among Node.troubles.
 func truncatedCounter(game, field string) string { return "truncated " + game + " " + field }
 
-// payloadProblems has a line for each field whose strings players have recently got only in part, and for each game
-// whose higher limit does not apply yet.
+// payloadProblems has a line for each field whose strings players have recently got only in part.
 func (n *Node) payloadProblems(add func(kind, format string, args ...any)) {
 	for _, def := range n.cfg.Games {
 		advice := fmt.Sprintf("shorten them to %d bytes, or set Def.LargePayloads", game.MaxText)
-		if loop.PayloadsWaitForFormat(def, n.upgrade.Format()) {
-			add("game", "Def.LargePayloads of game %s has no effect until the upgrade is confirmed with "+
-				"--confirm-format %d", def.Name, journal.Latest())
-			advice = "confirm the upgrade"
-		} else if def.LargePayloads {
+		if def.LargePayloads {
 			advice = fmt.Sprintf("shorten them to %d bytes", game.MaxLargePayload)
 		}
 		counts := n.stats[def.Name].Truncated()

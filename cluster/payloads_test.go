@@ -18,15 +18,15 @@ type scroll struct {
 
 func TestTruncatedStringsAreProblems(t *testing.T) {
 	t.Parallel()
-	const truncated, unconfirmed = "strings in state.text of game scroll", "Def.LargePayloads of game scroll"
+	const truncated = "strings in state.text of game scroll"
 	for _, c := range []struct {
 		large  bool
 		format journal.Format
 		want   []string
 	}{
-		{false, journal.Latest(), []string{truncated}},
-		{true, journal.Format10, []string{unconfirmed, truncated}},
+		{false, journal.Previous, []string{truncated}},
 		{true, journal.Latest(), nil},
+		{true, journal.Previous, nil},
 	} {
 		def := structs.Rules[scroll]{
 			Def:  game.Def{Name: "scroll", Version: 1, Unattended: true, LargePayloads: c.large},

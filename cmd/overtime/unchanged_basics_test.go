@@ -21,7 +21,7 @@ func init() {
 	scriptedServers["basics"] = scriptedServer{
 		games: []game.Def{
 			sparringRules().Game(), boutRules("bout", 300).Game(), boutRules("bout-by-mail", 86400).Game(),
-			marketRules().Game(), puzzleRules().Game(),
+			marketRules().Game(), boothRules().Game(), puzzleRules().Game(),
 		},
 		flags: []string{"--bots", "1", "--queues", "queues.json", "--players", "players.json"},
 		files: map[string]string{
@@ -45,6 +45,7 @@ func init() {
 			"late by mail":       func(s *script) { comeLate(s, "mail", "1") },
 			"leader quits":       quitWhileLeading,
 			"gift":               giveGold,
+			"second tab":         openSecondTab,
 			"refund":             mailToNobody,
 			"refusals":           collectRefusals,
 			"seeded match":       drawWithSeed,
@@ -299,6 +300,24 @@ func giveGold(s *script) {
 	enterMarket(bob, "south")
 	s.eventually(func() bool { return strings.Contains(bob.call("wallet", "{}"), "130") })
 	s.note("receiver in another world", bob.call("wallet", "{}"))
+}
+
+// boothRules are those of a market that is no world.
+func boothRules() structs.Rules[market] {
+	rules := marketRules()
+	rules.Def.Name, rules.Def.SaveName = "booth", "market"
+	rules.Def.Worlds = false
+	return rules
+}
+
+// openSecondTab has Ann pay in one match, and enter another without leaving the first.
+func openSecondTab(s *script) {
+	enter := func(a *actor, name string) *actor { return a.join(a.Enter(context.Background(), "booth", name)) }
+	first, bob := enter(s.guest("Ann"), "north"), enter(s.guest("Bob"), "north")
+	first.call("give", fmt.Sprintf(`{"to":%q,"load":{"gold":30}}`, bob.place.Player))
+	second := enter(&actor{script: s, Server: first.Server}, "south")
+	s.note("wallet", second.call("wallet", "{}"))
+	s.note("the first", first.end())
 }
 
 // settledWallet returns a wallet after all refunds. It sends a stamp to nobody twice, which takes longer than those.

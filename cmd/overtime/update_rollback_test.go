@@ -51,7 +51,7 @@ func rollouts(old, this string) map[string]rollout {
 }
 
 // oldFormat is one that the previous release writes, and this one does not.
-const oldFormat = journal.Format7
+const oldFormat = journal.Previous - 1
 
 // refusedByAnOldFormat tries a rolling upgrade of a cluster that has not confirmed the previous release's format.
 func refusedByAnOldFormat(t *testing.T, old, this string) {

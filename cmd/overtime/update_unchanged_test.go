@@ -29,12 +29,7 @@ type difference struct {
 }
 
 // differences has only changes from which users gain, and whose upgrade step is in the changelog.
-var differences = []difference{
-	{0, "basics/three rated rounds/ratings", "Ann rated 895, Bob rated 1105",
-		"a fixed number of rounds is rated once, so that the winner of the match cannot end below the loser"},
-	{journal.Format11, "basics/refund/beside an income", `{"gold":21,"stamps":1}`,
-		"outside a command, a grant has no sender without SendFrom: a guessed one could create gold"},
-}
+var differences = []difference{}
 
 // TestUnchangedGames plays games that follow the last release's manual, and compares what their players see with what
 // that release gave: in a cluster that still has its match format, and in one with the newest.

@@ -107,7 +107,7 @@ const (
 func Latest() Format { return Format12 }
 
 // Previous is the highest format of the previous release. A node starts matches in no earlier one.
-const Previous = Format10
+const Previous = Format11
 
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind

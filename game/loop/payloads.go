@@ -6,7 +6,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // This file implements game.Def.LargePayloads. The limit belongs to the version that runs a match, and is no part of
@@ -37,11 +36,6 @@ func (c *Core) limitTexts(r *game.Rows) {
 
 // LargePayloads reports whether game.Def.LargePayloads applies to the match. Any goroutine.
 func (m *Match) LargePayloads() bool { return m.core.largePayloads() }
-
-// PayloadsWaitForFormat reports whether a game's Def.LargePayloads has no effect in a cluster that writes a format.
-func PayloadsWaitForFormat(def game.Def, f journal.Format) bool {
-	return def.LargePayloads && !behavior.LargePayloads.In(f)
-}
 
 // countTruncated counts the fields of m.rows whose strings are truncated, at most once a second.
 func (m *Match) countTruncated() {

@@ -25,12 +25,16 @@ export const values = [
   same<typeof old.TypedMatch>(now.TypedMatch),
   same<typeof old.describeWait>(now.describeWait),
   same<typeof old.invitation>(now.invitation),
+  same<typeof old.local>(now.local),
+  same<typeof old.preloadLocal>(now.preloadLocal),
+  same<typeof old.hasServer>(now.hasServer),
   same<Bind>(now.bind),
   same<OpenReplay>(now.openReplay),
   same<ShowReplayBar>(now.showReplayBar),
   same<UseMatch>(react.useMatch),
   same<UseMessage>(react.useMessage),
   same<UseRoster>(react.useRoster),
+  same<UseHeldSeats>(react.useHeldSeats),
 ];
 
 // These take a class with private members, which only the current client can have created.
@@ -45,6 +49,7 @@ type UseMatch = <G extends old.GameTypes = old.AnyGame>(
   deps?: readonly unknown[],
 ) => old.MatchHandle<G>;
 type UseRoster = <G extends old.GameTypes>(match: now.TypedMatch<G> | undefined) => readonly old.Member[];
+type UseHeldSeats = (server: now.Server) => readonly old.OwnMatch[];
 type UseMessage = <G extends old.GameTypes, K extends keyof G['messages'] & string>(
   match: now.TypedMatch<G> | undefined,
   type: K,
@@ -89,6 +94,8 @@ export const given = {
   waitOptions: (x: old.WaitOptions): now.WaitOptions => x,
   fallback: (x: old.Fallback): now.Fallback => x,
   replayOptions: (x: old.ReplayOptions): now.ReplayOptions => x,
+  localOptions: (x: old.LocalOptions): now.LocalOptions => x,
+  localPlayer: (x: old.LocalPlayer): now.LocalPlayer => x,
 };
 
 /** What a program gets from the client: all that was there is there, and nothing that it does not know. */
@@ -139,6 +146,8 @@ export const got = {
   replay: (x: now.Replay): old.Replay => x,
   replayLink: (x: now.ReplayLink): old.ReplayLink => x,
   replayViewpoint: (x: now.ReplayViewpoint): old.ReplayViewpoint => x,
+  localMatch: (x: now.LocalMatch): old.LocalMatch => x,
+  localTrouble: (x: now.LocalTrouble): old.LocalTrouble => x,
 };
 
 type Missing<Old, Now> = Exclude<keyof Old, keyof Now>;

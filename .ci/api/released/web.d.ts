@@ -377,6 +377,7 @@ export declare const SUBPROTOCOL = "overtime.v1";
 export declare const VERSION = 1;
 export declare const MAX_SAMPLES = 32;
 export declare const MAX_COMMAND = 1024;
+export declare function tooLong(command: Uint8Array, welcome: Welcome | undefined): string | undefined;
 export interface HelloData {
     token?: string;
     resume?: string;
@@ -442,6 +443,7 @@ export interface Welcome {
     readonly redundancy?: boolean;
     readonly description?: string;
     readonly gameVersion?: number;
+    readonly payloadLimit?: number;
 }
 export interface Member {
     readonly number: number;
@@ -707,6 +709,7 @@ export declare class Entry {
     get resumeToken(): string;
     get selfServed(): boolean;
     get locate(): Options['locate'];
+    handOn(): Options;
     follow(to: Onward): void;
     hello(): Uint8Array<ArrayBuffer>;
     renewed(resume?: string): void;
@@ -767,6 +770,7 @@ export interface Status extends Trouble {
     readonly phase: Phase;
     readonly outdated?: true;
     readonly updateAvailable?: true;
+    readonly canReconnect?: true;
 }
 export declare const trouble: (text: string, code?: number, next?: Next, inMs?: number) => Trouble;
 export declare const FINE: Trouble;
@@ -778,6 +782,7 @@ export interface ConnectionOptions {
     url: string;
     locate?: () => Promise<string>;
     socket?: (url: string, protocol: string) => SocketLike;
+    offline?: boolean;
     fetch?: Fetch;
     now?: () => number;
     backoff?: BackoffOptions;
@@ -881,7 +886,7 @@ export declare class Samples extends Unanswered<SampleData> {
     take(): SampleData[];
 }
 export declare class Commands extends Unanswered<Uint8Array> {
-    add(data: Uint8Array): number;
+    add(data: Uint8Array, welcome?: Welcome): number;
     get inFlight(): number;
     get upcoming(): Uint8Array | undefined;
     take(): {
@@ -1301,6 +1306,7 @@ export declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> 
     leave(): void;
     close(): void;
     switchTo<H extends Kinds = AnyKinds>(o: Options, keepSeat?: (welcome: Welcome) => boolean): Client<H>;
+    reconnect(): Client<G>;
     get foresight(): Foresight | undefined;
     cut(): void;
     stats(): Stats;
@@ -1314,21 +1320,6 @@ export interface Fallback {
 export declare function fallbackFrom(matchId: string, err: unknown): Fallback | undefined;
 export declare function invitation(href?: string): string | undefined;
 export declare function linkTo(match: string): string;
-export interface Ticket {
-    readonly url: string;
-    readonly token: string;
-    readonly matchId: string;
-    readonly clientVersion?: number;
-}
-export interface QuickplayOptions extends WaitOptions {
-    game?: string;
-    token?: string;
-    name?: string;
-    clientVersion?: number;
-}
-export declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
-export declare function route(base: string | URL, matchId: string): Promise<string>;
-export declare function fetchMap(base: string | URL, hash: string): Promise<unknown>;
 export interface ServerOptions {
     players?: Store;
     playerPerTab?: boolean;
@@ -1402,6 +1393,54 @@ export declare class Server {
     resume(): Promise<Place | undefined>;
     route(match: string): Promise<string>;
 }
+export interface LocalOptions {
+    settings?: unknown;
+    bots?: number;
+    seats?: number;
+    seed?: number;
+    fresh?: boolean;
+    services?: Readonly<Record<string, (request: never) => unknown>>;
+    onTrouble?: (trouble: LocalTrouble) => void;
+    files?: string | URL;
+}
+export interface LocalTrouble {
+    readonly kind: 'storage' | 'unloadable' | 'replaced';
+    readonly text: string;
+}
+export interface LocalPlayer {
+    readonly id?: string;
+    readonly name?: string;
+    readonly team?: number;
+}
+export interface LocalMatch {
+    readonly continued: boolean;
+    readonly players: readonly Required<LocalPlayer>[];
+    readonly map: unknown;
+    enter(player?: LocalPlayer): Promise<Place>;
+    pause(on: boolean): void;
+    close(): Promise<void>;
+}
+export declare function local(o?: LocalOptions): Promise<LocalMatch>;
+export declare function preloadLocal(o?: Pick<LocalOptions, 'files'>): Promise<void>;
+export declare const portalServer: () => string | undefined;
+export declare const hasServer: () => boolean;
+export declare const portalVersion: () => number | undefined;
+export declare function serverAt(base: string | URL): string | URL;
+export interface Ticket {
+    readonly url: string;
+    readonly token: string;
+    readonly matchId: string;
+    readonly clientVersion?: number;
+}
+export interface QuickplayOptions extends WaitOptions {
+    game?: string;
+    token?: string;
+    name?: string;
+    clientVersion?: number;
+}
+export declare function quickplay(base: string | URL, o?: QuickplayOptions): Promise<Ticket>;
+export declare function route(base: string | URL, matchId: string): Promise<string>;
+export declare function fetchMap(base: string | URL, hash: string): Promise<unknown>;
 export declare function openReplay<G extends Kinds = AnyKinds>(server: Server, o?: ReplayOptions): Client<G> | undefined;
 export declare function showReplayBar<G extends Kinds>(client: Client<G>, onLeave?: () => void): HTMLElement;
 export declare class CommandError extends Error {
@@ -1480,11 +1519,13 @@ export interface MatchHandle<G extends GameTypes> {
     readonly status: Status;
     readonly result: G['result'] | undefined;
     readonly rejoin: () => void;
+    readonly reconnect: () => void;
 }
 export declare function useMatch<G extends GameTypes = AnyGame>(enter: (o: {
     signal: AbortSignal;
 }) => Options | Client | Promise<Options | Client>, deps?: readonly unknown[]): MatchHandle<G>;
 export declare function useRoster<G extends GameTypes>(match: TypedMatch<G> | undefined): readonly Member[];
+export declare function useHeldSeats(server: Server): readonly OwnMatch[];
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;
 export interface PluginOptions {
     readonly program?: string;

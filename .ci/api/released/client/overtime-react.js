@@ -6,7 +6,10 @@ const OUTDATED = { code: 4012, next: 'stop', outdated: true, updateAvailable: tr
 /** The state of the row overtime.match during a round. */
 const RUNNING = 1;
 const NOBODY = [];
-const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined };
+const NOWHERE = [];
+const EMPTY = { match: undefined, state: undefined, player: 0, status: CONNECTING, result: undefined, reconnect() { } };
+/** How often useHeldSeats asks again, ms. */
+const SEATS_MS = 5000;
 /**
  * Joins a match while the component is mounted, and renders it again whenever the state or the status changes:
  * useMatch<Game>(() => server.enter()). Under StrictMode, enter is still called once. Unmounting closes the connection
@@ -50,7 +53,11 @@ function join(enter, last, report) {
         if (!active || !match)
             return;
         const { state, player, client } = match;
-        report({ match, place: found, game, state, player, status: client.status, result });
+        report({ match, place: found, game, state, player, status: client.status, result, reconnect });
+    };
+    const reconnect = () => {
+        if (active && stay?.client.status.canReconnect)
+            play({ ...stay, client: stay.client.reconnect() });
     };
     const watch = (typed) => {
         typed.subscribe(update);
@@ -69,7 +76,11 @@ function join(enter, last, report) {
             return;
         if ('matchId' in place)
             found = place;
-        const { client } = (stay = last.current = connectAfter(last, place));
+        play(connectAfter(last, place));
+    };
+    const play = (next) => {
+        const { client } = (stay = last.current = next);
+        game = result = undefined;
         const byGame = new Map();
         match = watch(bind(client));
         client.on('welcome', (w) => byGame.set((game = w.game), match));
@@ -124,6 +135,39 @@ export function useRoster(match) {
     const client = match?.client;
     const subscribe = useCallback((changed) => client?.on('roster', changed) ?? (() => { }), [client]);
     return useSyncExternalStore(subscribe, () => client?.roster ?? NOBODY, () => NOBODY);
+}
+/**
+ * Returns the matches in which the player still has a seat, as after they have closed their tab, so that a start page
+ * can offer server.join({ match }). It is empty until the server has answered. It asks again when the tab becomes
+ * visible, and every 5 s while there is a seat or no answer.
+ */
+export function useHeldSeats(server) {
+    const [seats, setSeats] = useState(NOWHERE);
+    useEffect(() => {
+        let timer;
+        let latest = 0; // only the answer to this request counts
+        const ask = async () => {
+            const request = ++latest;
+            clearTimeout(timer);
+            if (document.hidden)
+                return;
+            const found = await server.matches().catch(() => undefined);
+            if (request !== latest)
+                return;
+            if (found)
+                setSeats(found);
+            if (found?.length !== 0)
+                timer = setTimeout(ask, SEATS_MS);
+        };
+        void ask();
+        document.addEventListener('visibilitychange', ask);
+        return () => {
+            latest++;
+            clearTimeout(timer);
+            document.removeEventListener('visibilitychange', ask);
+        };
+    }, [server]);
+    return seats;
 }
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {

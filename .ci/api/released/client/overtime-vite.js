@@ -5,10 +5,11 @@
 // It runs in Node.js. The interfaces below are the parts of Vite that it uses, so that it does not depend on Vite.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { createServer, Socket } from 'node:net';
 import path from 'node:path';
+import { unescape } from 'node:querystring';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 const NO_GO = 'the go command is not in PATH: install Go from https://go.dev/dl';
@@ -33,10 +34,13 @@ let ended = Promise.resolve();
 /**
  * Runs overtime dev for as long as Vite serves, and passes it every request that is not Vite's. If the variable
  * GAME_SERVER has a URL, that server gets them instead. A build first updates this package and the generated types.
+ * Private files, such as words.server.ts, are neither served nor built into the page.
  */
 export default function overtime(options = {}) {
     const game = findGame(options.program ?? '.');
     const external = process.env['GAME_SERVER'];
+    const guard = privacyGuard(game);
+    const args = options.args ?? [];
     let config;
     let target;
     let vite;
@@ -56,7 +60,7 @@ export default function overtime(options = {}) {
         if (external)
             return update(game, config);
         httpServer.once('listening', () => {
-            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...(options.args ?? [])];
+            const flags = ['--listen', new URL(target).host, ...describe(httpServer, listener), ...args];
             const closed = new Promise((resolve) => httpServer.once('close', resolve));
             const exit = ended.then(() => develop(game, flags, closed));
             failure = Promise.race([exit, listening(target, exit).then(() => '')]);
@@ -116,6 +120,7 @@ export default function overtime(options = {}) {
     const serverHook = (start) => ({
         order: 'post',
         handler(server) {
+            server.middlewares.use(guard.middleware);
             start(server);
             return () => void server.middlewares.use(keepNotFound);
         },
@@ -123,14 +128,16 @@ export default function overtime(options = {}) {
     const outDir = () => path.resolve(config.root, config.build.outDir);
     const plugin = {
         name: 'overtime',
-        async config({ clearScreen = false }, { command }) {
+        ...guard.hooks,
+        async config({ clearScreen = false, build }, { command }) {
             if (command === 'build')
-                return undefined;
-            target = external || `http://127.0.0.1:${await freePort()}`;
+                return guard.buildOptions(build?.assetsInlineLimit);
+            target = external || `http://${listenAddress(args) ?? `127.0.0.1:${await freePort()}`}`;
             return { clearScreen, server: { proxy: { '^/': { target, ws: true, bypass, configure } } } };
         },
         configResolved(resolved) {
             config = resolved;
+            guard.configure(config);
             if (config.command === 'build')
                 update(game, config);
         },
@@ -175,6 +182,163 @@ function findGame(relative) {
         '"npm install ./overtime-client"; with pnpm or Yarn, add "link:./overtime-client". A game in ' +
         'TypeScript needs the package overtime instead.');
 }
+// The patterns of the Go package game/private, which describes the rule.
+const NEUTRAL = /(^|\/)(?:(?:\.well-known|\.\.[\d_.]*)(?:\/|$))+|\.(?:gz|br)$/gi;
+const EVERYWHERE = /(^|\/)\.[^/]|\.server(\/|(\.\w+)?$)|\.([cm]?[jt]sx?|css)\.map$/i;
+const SERVER = /(^|\/)server(\/|(\.\w+)?$)/i;
+const TYPESCRIPT = /\.[cm]?tsx?$/i;
+/** The dot of a hidden folder with code, such as .svelte-kit, which frameworks generate in Vite's root. */
+const GENERATED = /(?<=^|\/)\.(?=[^/]*\/.*\.(?:m?[jt]sx?|svelte|vue|css)$)/g;
+const STYLE_SHEET = /\.(?:p?css|postcss|s[ac]ss|less|styl|stylus)(?:$|\?)/;
+/** A comment, or a rule that includes another style sheet, with that one's name. */
+const INCLUSION = /\/\*.*?\*\/|@(?:import|use|forward)\s*(?:\([^)]*\)\s*)?(?:url\(\s*)?(?:(["'])(.*?)\1|([^\s;)]+))/gs;
+const realPath = (file) => (existsSync(file) ? realpathSync.native(file) : file);
+const isFile = (file) => existsSync(file) && !statSync(file).isDirectory();
+const isWithin = (folder, file) => (file + path.sep).startsWith(path.join(folder, path.sep));
+const withoutQuery = (id) => (existsSync(id) ? id : id.replace(/[?#].*/s, ''));
+/** Lists the files and symbolic links in a folder, apart from those in packages and hidden folders. */
+function listFiles(folder) {
+    try {
+        return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+            const file = path.join(folder, entry.name);
+            if (!entry.isDirectory())
+                return { file, isLink: entry.isSymbolicLink() };
+            return /^(?:\.|node_modules$)/.test(entry.name) ? [] : listFiles(file);
+        });
+    }
+    catch {
+        return []; // Vite cannot read it either
+    }
+}
+/** Returns a function that tells whether players must not get a file, by any of the names that links give it. */
+function privateFiles({ program, launcher }, config) {
+    const root = path.resolve(config.root);
+    const pages = [config.publicDir, config.build.outDir].filter((name) => name !== '');
+    // A file belongs to the innermost of these. The template party has a web/src/server.ts that connects to the server.
+    const places = [
+        { folder: program, kind: launcher ? 'source' : root === program ? 'client' : 'page' },
+        { folder: root, kind: 'client' },
+        ...pages.map((name) => ({ folder: path.resolve(root, name), kind: 'page' })),
+    ].flatMap((place) => [place, { ...place, folder: realPath(place.folder) }]);
+    const game = places[1];
+    places.sort((a, b) => b.folder.length - a.folder.length);
+    function hasPrivateName(file) {
+        const { folder, kind } = places.find((place) => isWithin(place.folder, file)) ?? game;
+        const name = path.relative(folder, file).replaceAll(path.sep, '/').replace(NEUTRAL, '$1');
+        if (name.includes('node_modules/'))
+            return false;
+        if (kind === 'client')
+            return EVERYWHERE.test(name.replace(GENERATED, ''));
+        return EVERYWHERE.test(name) || (SERVER.test(name) && (kind === 'source' || TYPESCRIPT.test(name)));
+    }
+    const links = (isWithin(program, root) ? [program] : [program, root]).flatMap(listFiles)
+        .filter(({ isLink }) => isLink).map(({ file }) => [file, realPath(file)]);
+    return (file) => {
+        const real = realPath(file);
+        const others = links.filter(([, to]) => isWithin(to, real)).map(([link, to]) => link + real.slice(to.length));
+        return [file, real, ...others].some(hasPrivateName);
+    };
+}
+/** Whether a file is in a folder that overtime build has written, whose bundles have the text of the private files. */
+function isBuilt(file) {
+    const folder = path.dirname(file);
+    return folder !== file && (existsSync(path.join(folder, 'overtime-build.json')) || isBuilt(folder));
+}
+/** Returns the parts of the plugin that keep private files from players. Tests and code for a server may use them. */
+function privacyGuard(game) {
+    let config;
+    let isPrivate;
+    function refuse(file, importer) {
+        if (process.env['VITEST'] || !isPrivate(path.resolve(file)))
+            return;
+        const by = importer ? `, but ${path.relative('.', importer)} imports it` : '';
+        throw new Error(`${path.relative('.', file)} is private, so players must not get it${by}. Move what the page ` +
+            'needs to another file, or use "import type".');
+    }
+    /** Vite inlines what a style sheet includes without asking any plugin. */
+    function refuseInclusions(css, importer, seen = new Set()) {
+        for (const [, , quoted, bare] of css.matchAll(INCLUSION)) {
+            const name = quoted ?? bare;
+            if (!name || /^(?:[a-z]+:|\/\/)/i.test(name))
+                continue;
+            const given = path.join(name.startsWith('/') ? config.root : path.dirname(importer), withoutQuery(name));
+            const file = [given, given + path.extname(importer)].find(isFile);
+            refuse(file ?? given, importer); // behind an alias, only its name is known
+            if (!file || seen.has(realPath(file)))
+                continue;
+            refuseInclusions(readFileSync(file, 'utf8'), file, seen.add(realPath(file)));
+        }
+    }
+    const hooks = {
+        buildStart() {
+            if (config.command !== 'build' || !config.publicDir)
+                return;
+            for (const { file } of listFiles(config.publicDir)) {
+                // Files such as .gitkeep are no mistake, and the server leaves them out.
+                if (!/^\.(?!env)|\.map$/i.test(path.basename(file)))
+                    refuse(file);
+            }
+        },
+        resolveId: {
+            order: 'pre', // while the name of a link is still known
+            handler(source, importer, options) {
+                if (options?.ssr || !importer || !path.isAbsolute(importer) || !source.startsWith('.'))
+                    return;
+                const file = path.resolve(path.dirname(importer), withoutQuery(source));
+                refuse(path.extname(file) || existsSync(file) ? file : `${file}.js`, importer);
+            },
+        },
+        load: {
+            order: 'pre',
+            handler(id, options) {
+                if (!options?.ssr && path.isAbsolute(id) && existsSync(withoutQuery(id)))
+                    refuse(withoutQuery(id));
+            },
+        },
+        transform: {
+            order: 'pre',
+            handler(code, id) {
+                if (STYLE_SHEET.test(id))
+                    refuseInclusions(code, withoutQuery(id));
+            },
+        },
+        generateBundle(_, bundle) {
+            const assets = Object.values(bundle).flatMap((output) => output.originalFileNames ?? []);
+            for (const name of assets)
+                refuse(path.resolve(config.root, name));
+        },
+    };
+    return {
+        hooks,
+        configure(resolved) {
+            [config, isPrivate] = [resolved, privateFiles(game, resolved)];
+        },
+        /** Workers have plugins of their own, and no hook sees a small asset that becomes a data URL. */
+        buildOptions: (limit) => ({
+            worker: { plugins: () => [{ name: 'overtime', ...hooks }] },
+            build: {
+                assetsInlineLimit(file, content) {
+                    if (isPrivate(file))
+                        return false; // generateBundle then finds it; Vite would ignore an exception here
+                    return typeof limit === 'number' ? content.length < limit : limit?.(file, content);
+                },
+            },
+        }),
+        /** Vite's servers also send files that nothing imports. */
+        middleware({ url = '/' }, response, next) {
+            const pathname = unescape(url.replace(/[?#].*/s, ''));
+            const name = pathname.startsWith(config.base) ? pathname.slice(config.base.length - 1) : pathname;
+            const files = name.startsWith('/@fs/')
+                ? [path.resolve('/', name.slice('/@fs/'.length))]
+                : [config.root, config.publicDir || '.', config.build.outDir].map((folder) => path.join(path.resolve(config.root, folder), name));
+            // A route of the game may have the name of a folder.
+            if (process.env['VITEST'] || !files.some((file) => isFile(file) && (isPrivate(file) || isBuilt(file))))
+                next();
+            else
+                response.writeHead(403, { 'Content-Type': 'text/plain' }).end('this file is private\n');
+        },
+    };
+}
 /** Returns the program and the arguments that run the overtime command. */
 const overtimeCommand = ({ launcher }, ...args) => launcher ? [process.execPath, [launcher, ...args]] : ['go', ['tool', 'overtime', ...args]];
 const inGoModule = (folder) => existsSync(path.join(folder, 'go.mod')) || (path.dirname(folder) !== folder && inGoModule(path.dirname(folder)));
@@ -204,6 +368,15 @@ function explain(error, program) {
     if (!existsSync(program))
         return `the folder ${program} does not exist`;
     return error.code === 'ENOENT' ? NO_GO : error.message;
+}
+/** Returns where this machine reaches overtime dev, if its arguments have --listen. The last one counts. */
+function listenAddress(args) {
+    const own = args.slice(0, [...args, '--'].indexOf('--')).join(' ');
+    const address = [...own.matchAll(/(?:^| )--?listen[ =](\S*)/g)].at(-1)?.[1];
+    if (address !== undefined && !/:[1-9]\d*$/.test(address)) {
+        throw new Error(`--listen ${address} in the args of the plugin overtime must be HOST:PORT, with a port above 0`);
+    }
+    return address?.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:');
 }
 /** Returns the flags that tell overtime dev where browsers reach Vite. */
 function describe(server, { https, allowedHosts = [] }) {

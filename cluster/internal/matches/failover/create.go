@@ -274,7 +274,6 @@ func (g *group) over() { g.inbox.put(event{kind: eventMatchOver}) }
 
 // newSource makes the way out of a match's journal. from is nil for a match that begins here.
 func (g *group) newSource(h journal.Header, l guard.List, exact bool, from *replica.Handover) (err error) {
-	g.format = h.Format
 	g.source, err = replica.NewSource(replica.SourceConfig{
 		Match: g.match, Header: h, Epoch: l.Epoch, Since: l.Since, Exact: exact, From: from, Config: g.encodeOrigin(),
 		Out:  func(peer string, msg []byte) bool { return g.f.peers.Send(peer, KindJournal, msg) == nil },

@@ -98,7 +98,6 @@ func (f *Failover) Methods() []peers.Handler {
 		peers.Handle(snapshotMethod, f.handleSnapshot),
 		peers.Handle(reconnectingMethod, f.handleReconnecting),
 		peers.Handle(resignMethod, f.handleResign),
-		peers.Handle(seatsMethod, f.handleSeats),
 	}
 }
 

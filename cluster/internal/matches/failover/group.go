@@ -13,7 +13,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // group is this node's part in the ownership of one match: owner, standby, witness, or candidate for one of these. It
@@ -50,7 +49,6 @@ type group struct {
 	copySize         int               // follower: bytes of its state, as the memory budget knows them
 	rollback         uint32            // see introduction
 	mode             replica.Mode      // likewise
-	format           journal.Format    // owner: of source
 	config           host.Origin       // follower: what the owner's node knows besides the state
 	term             uint32            // follower: of the journal that it takes
 	stepped          time.Time         // follower: when its last tick came, about when the owner stepped it

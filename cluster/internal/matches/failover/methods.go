@@ -7,7 +7,6 @@ var (
 	createMethod       = peers.Declare[Order, createResponse]("create")
 	snapshotMethod     = peers.Declare[[]byte, peers.Nothing]("snapshot")
 	reconnectingMethod = peers.Declare[peers.Nothing, int]("reconnecting")
-	seatsMethod        = peers.Declare[promisedSeats, bool]("promised_seats")
 	resignMethod       = peers.Declare[resignation, bool]("resign")
 )
 

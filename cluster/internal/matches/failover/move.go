@@ -76,11 +76,9 @@ func (f *Failover) Move(ctx context.Context, h *host.Match, target string) error
 	case err := <-done:
 		if err == nil {
 			err = left(ctx, h) // at once: it is retired
-			f.passSeats(ctx, h, target)
 		}
 		return err
 	case <-h.Gone():
-		f.passSeats(ctx, h, target)
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

@@ -9,7 +9,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -23,9 +22,6 @@ type introduction struct {
 
 func (g *group) encodeOrigin() []byte {
 	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode}) // it was decoded, so it encodes
-	if len(b) > replica.MaxConfig && g.format < journal.Format10 {   // it could not be raised
-		b, _ = json.Marshal(g.config)
-	}
 	return b
 }
 

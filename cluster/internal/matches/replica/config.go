@@ -18,7 +18,7 @@ type SourceConfig struct {
 	Header journal.Header // how the match began; required
 	Epoch  uint32         // of the list of members that is decided now; from 1
 	Since  uint32         // term: the first epoch of this owner, at most Epoch
-	Config []byte         // for Begin; at most MaxConfig bytes before format 10; not changed by the caller
+	Config []byte         // for Begin; not changed by the caller
 	Exact  bool           // game.Def.Exact: records are sent until a hash differs; otherwise state differences from the start
 	From   *Handover      // nil: the match begins here; else what Standby.Promote returned
 
@@ -53,14 +53,6 @@ func (c SourceConfig) withDefaults() (SourceConfig, error) {
 	return c, c.Validate()
 }
 
-// maxConfig is the size of the largest Config that all nodes of the match's format can parse.
-func (c *SourceConfig) maxConfig() int {
-	if c.Header.Format < journal.Format10 {
-		return MaxConfig
-	}
-	return maxLargeConfig
-}
-
 // Validate reports the first thing wrong with a configuration whose defaults are filled in, or nil.
 func (c *SourceConfig) Validate() error {
 	switch {
@@ -68,9 +60,9 @@ func (c *SourceConfig) Validate() error {
 		return fmt.Errorf("%w: match id must have 1 to %d bytes", ErrConfig, maxMatch)
 	case c.Since < 1 || c.Since > c.Epoch:
 		return fmt.Errorf("%w: term %d, epoch %d", ErrConfig, c.Since, c.Epoch)
-	case len(c.Config) > c.maxConfig():
-		return fmt.Errorf("%w: the match's settings and labels have %d bytes, and match format %d replicates at most %d",
-			ErrConfig, len(c.Config), c.Header.Format, c.maxConfig())
+	case len(c.Config) > maxConfig:
+		return fmt.Errorf("%w: the match's settings and labels have %d bytes, of which at most %d are replicated",
+			ErrConfig, len(c.Config), maxConfig)
 	case c.Out == nil || c.Bulk == nil:
 		return fmt.Errorf("%w: Out and Bulk are required", ErrConfig)
 	case c.MaxTicks < 1 || c.MaxTicks > 1<<16 || c.MaxBytes < 1 || c.MaxBytes > 256<<20:

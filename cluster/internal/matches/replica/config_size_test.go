@@ -2,25 +2,19 @@ package replica
 
 import (
 	"bytes"
-	"errors"
-	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A config has the match's settings as JSON. Nodes that lack format 10 cannot parse a large one.
+// A config has the match's settings as JSON.
 func TestLargeSettingsReachTheStandby(t *testing.T) {
 	config := bytes.Repeat([]byte(`\u003c`), journal.MaxSettings)
 	cfg := SourceConfig{
 		Match: "m", Epoch: 1, Since: 1, Config: config,
-		Header: journal.Header{Game: "g", Hz: 30, Every: 1, Seats: 2, Format: journal.Format9},
+		Header: journal.Header{Game: "g", Hz: 30, Every: 1, Seats: 2, Format: journal.Latest()},
 		Out:    func(string, []byte) bool { return true }, Bulk: func(string, []byte) {},
 	}
-	if _, err := NewSource(cfg); !errors.Is(err, ErrConfig) || !strings.Contains(err.Error(), "at most 4096") {
-		t.Errorf("in format 9: %v", err)
-	}
-	cfg.Header.Format = journal.Latest()
 	if _, err := NewSource(cfg); err != nil {
 		t.Fatal(err)
 	}

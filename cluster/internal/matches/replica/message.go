@@ -45,14 +45,13 @@ const (
 
 // Limits of messages in bytes.
 const (
-	maxMatch  = 64      // match id
-	MaxConfig = 4 << 10 // Begin.Config, before match format 10
-	maxReason = 256     // reason of WantNothing
+	maxMatch  = 64  // match id
+	maxReason = 256 // reason of WantNothing
 	maxHeader = journal.MaxSettings + 4*journal.MaxString
 	maxBody   = journal.MaxState + 1<<20 // of a record or difference; links refuse more than they like long before
 
-	// Begin.Config from format 10. It has the match's settings as JSON, whose escapes take up to six bytes for one.
-	maxLargeConfig = 6*journal.MaxSettings + 64<<10
+	// Begin.Config has the match's settings as JSON, whose escapes take up to six bytes for one.
+	maxConfig = 6*journal.MaxSettings + 64<<10
 )
 
 // Message is one parsed message. Its slices lie in the bytes that it was parsed from. Fields that a kind does not name are
@@ -117,7 +116,7 @@ func Parse(b []byte) (Message, error) {
 	case KindBegin:
 		m.Since, m.Diff = d.Uint32(), d.Bool()
 		m.Tick, m.Hash = d.Uint32(), d.Uint64()
-		m.Header, m.Config = d.Bytes(maxHeader), d.Bytes(maxLargeConfig)
+		m.Header, m.Config = d.Bytes(maxHeader), d.Bytes(maxConfig)
 		d.End()
 	case KindRecord, KindDiff:
 		m.From, m.Tick = d.Uint32(), d.Uint32()

@@ -264,7 +264,7 @@ func (s *Source) trim() {
 func (s *Source) Enter(epoch uint32, config []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if epoch <= s.epoch || len(config) > s.cfg.maxConfig() {
+	if epoch <= s.epoch || len(config) > maxConfig {
 		return
 	}
 	s.epoch = epoch
@@ -279,7 +279,7 @@ func (s *Source) Enter(epoch uint32, config []byte) {
 func (s *Source) Introduce(config []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(config) <= s.cfg.maxConfig() {
+	if len(config) <= maxConfig {
 		s.introduce(config)
 	}
 }

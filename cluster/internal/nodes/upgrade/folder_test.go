@@ -24,8 +24,10 @@ func TestFolderDecidesOnASingleNode(t *testing.T) {
 		{stageFile, `{"format":8,"stage":3}`, converted},
 		{stageFile, `{"format":9,"stage":1}`, converted},
 		{stageFile, `{"format":9,"stage":3}`, converted},
-		{stageFile, `{"format":10,"stage":1}`, state{10, fresh}},
-		{stageFile, `{"format":10,"stage":3}`, state{10, confirmed}},
+		{stageFile, `{"format":10,"stage":1}`, converted},
+		{stageFile, `{"format":10,"stage":3}`, converted},
+		{stageFile, `{"format":11,"stage":1}`, state{11, fresh}},
+		{stageFile, `{"format":11,"stage":3}`, state{11, confirmed}},
 		{stageFile, `{"format":7,"stage":3}`, converted},
 		{stageFile, `{"form`, converted},
 	} {

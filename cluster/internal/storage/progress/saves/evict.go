@@ -11,7 +11,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -20,7 +19,7 @@ import (
 // the seat that has it leaves or yields. The store issues the new one only if none has been added meanwhile. A match
 // that does not run is not asked: it finds out before its next tick; see Restored.
 
-// A grip is how a seat holds a save. The values are sent to other nodes. Those of v0.9.0 send none.
+// A grip is how a seat holds a save. The values are sent to other nodes.
 type grip int
 
 const (
@@ -85,10 +84,8 @@ const recentOffer = 10 * time.Second
 // can have it. It returns the leases that it has revoked. A world that does not let go keeps its lease in the store.
 func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player string, how entry,
 	asked survey) (seen store.Holding, err error) {
-	// A world of an earlier format may run beside nodes whose matches do not check their leases when they wake.
 	world := to.Config().World
-	wakes := world && to.Config().Format < journal.Format11
-	in := flushRequest{Player: player, Game: s.saveName(to.Info()), Revoke: true, nodes: asked.nodes, awake: !wakes}
+	in := flushRequest{Player: player, Game: s.saveName(to.Info()), Revoke: true, nodes: asked.nodes, awake: true}
 	if err := s.restore(ctx, player, in.Game, asked); err != nil {
 		return seen, err
 	}
@@ -131,7 +128,7 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 		case f.Grip == gripBinds:
 			return seen, fmt.Errorf("you are still playing in match %s: %w", x.Match, errBound)
 		case f.Grip == gripKeeps && !world, f.Grip == gripMoves && how.transferred:
-		case f.Grip != noGrip, wakes && f.Presence != absent:
+		case f.Grip != noGrip:
 			evicted = append(evicted, k)
 		}
 	}

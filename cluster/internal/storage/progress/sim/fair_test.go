@@ -70,8 +70,7 @@ type tokenFate struct {
 // fairWorld is a simulation of the fair.
 type fairWorld struct {
 	*simtest.RealmWorld
-	turnBased bool // of the games that version returns from now on
-	busy      bool // players change their saves, and walk from match to match
+	busy bool // players change their saves, and walk from match to match
 
 	tokenMu sync.Mutex // guards the following
 	tokens  []tokenFate
@@ -126,9 +125,6 @@ func (w *fairWorld) version(version uint32) (games []game.Def) {
 		rules := w.rules()
 		rules.Def = game.Def{Name: name, Version: version, Hz: 5, Seats: 8, SeatHold: 5, Exact: true, Saves: true,
 			SaveName: "fair", Worlds: name == "fair", Named: func(string) ([]byte, error) { return nil, nil }}
-		if w.turnBased {
-			rules.NextDeadline = neverIdle
-		}
 		if w.busy {
 			rules = simtest.Varied(w.World, rules)
 		}

@@ -190,31 +190,6 @@ func TestSimBacklogIsDeliveredOnce(t *testing.T) {
 	})
 }
 
-// A player has a second tab, so their first match, whose seats cannot yield, can no longer store their save.
-func TestSimOutdatedSaveStopsOnlyItsOwnGrants(t *testing.T) {
-	onFairs(t, func(c *cluster.Config) { c.ConfirmFormat = int(journal.Format10) }, func(w *fairWorld) {
-		w.turnBased = true
-		release(w.RealmWorld, w.version(1))
-		_, outdated := w.Stay("ga", "tent", "north")
-		_, current := w.Stay("gb", "tent", "north")
-		_, secondTab := w.Stay("ga", "tent", "south")
-		askFair(w, secondTab, fillBags, false)
-		time.Sleep(11 * time.Second)
-		stale, gift, reward := w.newToken("gb"), w.newToken("gb"), w.newToken("gb")
-		outdated.Command.Store(new(fmt.Appendf(nil, `pass {"to":"gb","tokens":[%d]}`, stale)))
-		current.Command.Store(new(fmt.Appendf(nil, `pass {"to":"gb","tokens":[%d]}`, gift)))
-		time.Sleep(time.Second)
-		w.SetDatabase(func() { w.Outage = true })
-		askFair(w, current, award, prize{"gb", []int32{reward}})
-		askFair(w, current, fillBags, false)
-		w.SetDatabase(func() { w.Outage = false })
-		w.wantTokens("gb", 5*time.Second, gift, reward)
-		if x := w.fates()[stale]; !x.answered || x.confirmed || x.refused {
-			w.T.Errorf("a grant from an outdated save must fail, without a refund: %+v", x)
-		}
-	})
-}
-
 // The database loses that a grant is settled, and the player has gone on to a game that keeps no receipts.
 func TestSimGrantOutlivesARewindInAGameWithoutGrants(t *testing.T) {
 	onFairs(t, nil, func(w *fairWorld) {

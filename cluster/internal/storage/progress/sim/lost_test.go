@@ -73,16 +73,14 @@ func payTwice(end bool) func(*fairWorld, *simtest.Visitor) {
 }
 
 func TestSimMatchIsLostRightAfterAPayment(t *testing.T) {
-	for style, want := range map[string][2]int32{"named": {80, 120}, "unnamed": {90, 120}, "joint": {90, 110}} {
-		for _, spooled := range []bool{false, true} {
-			t.Run(fmt.Sprint(style, " spooled ", spooled), func(t *testing.T) {
-				simtest.Run(t, 1, func(sim *simtest.World) {
-					if got := loseAfterPayment(sim, style, payTwice(spooled)); got != want {
-						sim.T.Errorf("the players have %v, want %v", got, want)
-					}
-				})
+	for _, spooled := range []bool{false, true} {
+		t.Run(fmt.Sprint("spooled ", spooled), func(t *testing.T) {
+			simtest.Run(t, 1, func(sim *simtest.World) {
+				if got := loseAfterPayment(sim, "named", payTwice(spooled)); got != [2]int32{80, 120} {
+					sim.T.Errorf("the players have %v", got)
+				}
 			})
-		}
+		})
 	}
 	t.Run("before the upgrade is confirmed", func(t *testing.T) {
 		simtest.Run(t, 2, func(sim *simtest.World) {

@@ -33,7 +33,7 @@ func (w tables) leavePaused(game string) *tab {
 }
 
 func TestSimLeaverEntersAPausedMatchAgain(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format10, 0} {
+	for _, format := range []journal.Format{journal.Previous, 0} {
 		atTables(t, format, oneAndThree, func(w tables) {
 			bob := w.leavePaused("live")
 			again := w.open("ga", "live", "north")

@@ -14,7 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -67,11 +66,8 @@ func stall(style string) game.Def {
 			for k := 0; style == "bulky" && k < link.MaxBody/game.MaxGrantData; k++ {
 				structs.Grant[string]{Name: "letter"}.SendFrom(t, "", "no such player", strings.Repeat("x", 4000))
 			}
-			if style == "joint" {
-				m.Guests[1].Bag.Steps -= 5
-			}
 			switch style {
-			case "unnamed", "joint": // no save loses all of it; with two that lose a part, it has payers but no sender
+			case "unnamed":
 				m.Guests[0].Bag.Steps -= 5
 				steps.Send(t, cmp.Or(to, "gb"), 10)
 			case "unpaid":
@@ -100,32 +96,29 @@ func stall(style string) game.Def {
 	return rules.Game()
 }
 
-// neverIdle makes a game turn-based. In format 10, its seats then keep a save that another match has taken.
+// neverIdle makes a game turn-based. Its seats then stay when another match takes their saves.
 func neverIdle(*fair) uint32 { return 1 }
 
-// A player with two tabs pays in the first.
+// A player with two tabs pays in the first, which is refused while the second has their save.
 func TestSimPaymentStandsOrFallsWithItsGrant(t *testing.T) {
-	for _, style := range []string{"named", "unnamed", "refund"} {
+	for _, style := range []string{"named", "refund"} {
 		for _, c := range []struct {
 			steps []string
 			given bool
 		}{
-			{[]string{"pay", "close1", "close2"}, false},
-			{[]string{"pay", "close2", "change1", "close1"}, false},
+			{[]string{"refused", "close1", "close2"}, false},
+			{[]string{"refused", "close2", "change1", "close1"}, false},
 			{[]string{"close2", "pay", "close1"}, true},
-			{[]string{"pay", "close2", "removed1", "reload1", "pay", "close1"}, true},
-			{[]string{"change2", "pay", "change2", "close2", "change1", "close1"}, false},
-			{[]string{"pay", "kill", "close1", "close2"}, false},
-			{[]string{"outage", "pay", "close1", "kill", "mend", "close2"}, false},
+			{[]string{"refused", "close2", "close1", "reload1", "pay", "close1"}, true},
+			{[]string{"change2", "refused", "change2", "close2", "change1", "close1"}, false},
+			{[]string{"refused", "kill", "close1", "close2"}, false},
+			{[]string{"close2", "outage", "pay", "close1", "kill", "mend"}, true},
 		} {
 			t.Run(fmt.Sprint(style, c.steps), func(t *testing.T) {
 				simtest.Seeds(t, 1, func(sim *simtest.World) {
 					want := [2]int32{100, 100}
 					if c.given {
 						want = [2]int32{90, 110}
-						if style == "unnamed" {
-							want[0] = 95
-						}
 					}
 					if got := payWithTwoTabs(sim, style, c.steps); got != want {
 						sim.T.Errorf("the players have %v, want %v", got, want)
@@ -152,6 +145,11 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) [2]int32 {
 		switch step {
 		case "pay":
 			askFair(w, first, payStall, struct{}{})
+		case "refused":
+			_, err := cluster.Invoke(context.Background(), w.node(), *first.Match.Load(), payStall, struct{}{})
+			if err == nil || !strings.Contains(err.Error(), "in use in another match") {
+				w.T.Errorf("a payment from a save that the second tab has: %v", err)
+			}
 		case "change1":
 			askFair(w, first, fillBags, false)
 		case "change2": // the second time, back to what the first tab has loaded
@@ -167,10 +165,6 @@ func payWithTwoTabs(sim *simtest.World, style string, steps []string) [2]int32 {
 			w.Kill(w.hostOf(first))
 		case "reload1":
 			tab1, first = w.Stay("ga", "stall", "north")
-		case "removed1":
-			if w.hostOf(first).Host.Get(*first.Match.Load()).Info().Seated("ga") {
-				w.T.Error("the player keeps a seat that cannot store its save")
-			}
 		}
 		w.Endure(12 * time.Second) // more than between two writes of a save
 	}
@@ -181,14 +175,8 @@ func openStall(sim *simtest.World, nodes int, style string) *fairWorld {
 	return openFair(sim, nodes, false, func(c *cluster.Config) { addStall(c, style) })
 }
 
-// addStall gives a node the game. A style that leaves its payers to the server's guess, or whose seats share a
-// save, needs a format that has that.
-func addStall(c *cluster.Config, style string) {
-	c.Games = append(slices.Clip(c.Games), stall(style))
-	if strings.Contains(style, "unnamed") || strings.Contains(style, "joint") || strings.Contains(style, "shared") {
-		c.ConfirmFormat = cmp.Or(c.ConfirmFormat, int(journal.Format10))
-	}
-}
+// addStall gives a node the game.
+func addStall(c *cluster.Config, style string) { c.Games = append(slices.Clip(c.Games), stall(style)) }
 
 func (w *fairWorld) hostOf(v *simtest.Visitor) *simtest.Node {
 	alive := w.Alive()
@@ -213,8 +201,8 @@ func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
 		steps []string
 		want  [2]int32
 	}{
-		{"crowded named", []string{"change2", "pay", "close1", "close2"}, [2]int32{100, 100}},
-		{"crowded unnamed", []string{"change2", "pay", "close1", "close2"}, [2]int32{100, 100}},
+		{"crowded named", []string{"change2", "refused", "close1", "close2"}, [2]int32{100, 100}},
+		{"crowded named", []string{"close2", "pay", "close1"}, [2]int32{90, 110}},
 		{"crowded unnamed", []string{"close2", "pay", "close1"}, [2]int32{95, 110}},
 	} {
 		t.Run(fmt.Sprint(c.style, c.steps), func(t *testing.T) {
@@ -227,39 +215,22 @@ func TestSimQueuedGrantStandsOrFallsWithItsPayment(t *testing.T) {
 	}
 }
 
-// This is a limit of guessed payers: "gb" has paid for a grant that fails because of "ga". Nothing is duplicated.
-func TestSimJointGrantFailsWithOnePayer(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
-		if got := payWithTwoTabs(sim, "joint", []string{"pay", "close1", "close2"}); got != [2]int32{100, 95} {
-			sim.T.Errorf("the players have %v", got)
-		}
-	})
-}
-
 // The store is down from before the payment until the match has ended and its node has died.
 func TestSimGrantOutlivesItsMatchAndItsNode(t *testing.T) {
-	for tabs, want := range map[int][2]int32{1: {80, 120}, 2: {100, 100}} {
-		t.Run(fmt.Sprint(tabs, " tabs"), func(t *testing.T) {
-			simtest.Seeds(t, 1, func(sim *simtest.World) {
-				w := openStall(sim, 3, "shared named")
-				_, first := w.Stay("ga", "stall", "north")
-				w.Stay("gb", "stall", "north")
-				if tabs == 2 {
-					_, second := w.Stay("ga", "stall", "south")
-					askFair(w, second, fillBags, true)
-				}
-				w.endInOutage(first, func() {
-					askFair(w, first, payStall, struct{}{})
-					askFair(w, first, payStall, struct{}{})
-				})
-				w.Stay("gb", "stall", "east")
-				w.Endure(5 * time.Second)
-				if w.balances() != want {
-					w.T.Errorf("the players have %v, want %v", w.balances(), want)
-				}
-			})
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := openStall(sim, 3, "shared named")
+		_, first := w.Stay("ga", "stall", "north")
+		w.Stay("gb", "stall", "north")
+		w.endInOutage(first, func() {
+			askFair(w, first, payStall, struct{}{})
+			askFair(w, first, payStall, struct{}{})
 		})
-	}
+		w.Stay("gb", "stall", "east")
+		w.Endure(5 * time.Second)
+		if got := w.balances(); got != [2]int32{80, 120} {
+			w.T.Errorf("the players have %v", got)
+		}
+	})
 }
 
 func TestSimLedgerThatExceedsACallOutlivesItsNode(t *testing.T) {

@@ -26,19 +26,10 @@ func TestSimRefusedGrantIsRefundedOnce(t *testing.T) {
 			time.Sleep(50 * time.Millisecond) // the store has answered, and the next tick has not run
 			w.Kill(w.hostOf(v))
 		},
-		"second tab": func(w *fairWorld, v *simtest.Visitor) {
-			_, second := w.Stay("ga", "stall", "south")
-			askFair(w, second, fillBags, true)
-			w.endInOutage(v, func() { pay(w, v) })
-		},
 	} {
 		for _, style := range []string{"named to nobody", "handled to nobody", "handled to no valid id"} {
 			t.Run(name+" "+style, func(t *testing.T) {
 				simtest.Run(t, 1, func(sim *simtest.World) {
-					style := style
-					if strings.HasPrefix(name, "second tab") {
-						style = "shared " + style
-					}
 					w := openStall(sim, 3, style)
 					_, v := w.Stay("ga", "stall", "north")
 					play(w, v)
@@ -131,7 +122,7 @@ func TestSimRefusedGrantWithoutASenderIsAProblem(t *testing.T) {
 	for style, want := range map[string]struct {
 		steps   int32
 		problem bool
-	}{"named": {100, false}, "unnamed": {105, false}, "unpaid": {100, true}} {
+	}{"named": {100, false}, "unnamed": {95, true}, "unpaid": {100, true}} {
 		t.Run(style, func(t *testing.T) {
 			simtest.Run(t, 1, func(sim *simtest.World) {
 				w := openStall(sim, 1, style+" to nobody")

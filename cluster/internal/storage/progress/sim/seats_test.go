@@ -213,7 +213,7 @@ func (w tables) drop(tabs ...*tab) {
 }
 
 func TestSimEntryRemovesAPlayerFromTheirOtherMatch(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format10, 0} {
+	for _, format := range []journal.Format{journal.Previous, 0} {
 		atTables(t, format, oneAndThree, func(w tables) {
 			first := w.open("ga", "live", "north")
 			w.open("gb", "live", "north")
@@ -325,7 +325,7 @@ func TestSimEntryWaitsForASlowPurchase(t *testing.T) {
 }
 
 func TestSimOldTabThatMissesItsRemovalStaysOut(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format10, 0} {
+	for _, format := range []journal.Format{journal.Previous, 0} {
 		atTables(t, format, oneAndThree, func(w tables) {
 			first := w.open("ga", "live", "north")
 			w.open("gb", "live", "north")
@@ -474,22 +474,6 @@ func TestSimHolderFailsOverDuringAnEntry(t *testing.T) {
 			})
 		}
 	}
-}
-
-// Its seats cannot yield, so they stay as they are.
-func TestSimTurnBasedMatchOfFormat10KeepsItsPlayer(t *testing.T) {
-	atTables(t, journal.Format10, oneAndThree, func(w tables) {
-		first := w.open("ga", "mail", "north")
-		w.open("ga", "live", "south").send("spend 20")
-		w.want(80)
-		if !w.seated(first) {
-			w.Fail("the seat is gone")
-		}
-		w.open("ga", "town", "square")
-		if w.seated(first) {
-			w.Fail("a world shares the save")
-		}
-	})
 }
 
 func (w tables) finish(x *tab) {

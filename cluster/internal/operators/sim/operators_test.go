@@ -158,6 +158,9 @@ func TestSimAllBansAreListedPageByPage(t *testing.T) {
 }
 
 func TestSimTheTrailDelaysLittleAndWaitsForTheStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, fault := range []string{"outage", "silence", "latency"} {
 		t.Run(fault, func(t *testing.T) {
 			simtest.Run(t, 1, func(sim *simtest.World) {

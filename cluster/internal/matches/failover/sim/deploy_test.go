@@ -77,7 +77,7 @@ func TestSimStopWaitsOnlyForRecentPlayers(t *testing.T) {
 // match runs, or its players are told that it is lost.
 func TestSimStopOnABadNetwork(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		w.Grow(5)
@@ -101,6 +101,9 @@ func TestSimStopOnABadNetwork(t *testing.T) {
 
 // A rolling deploy of a game whose level takes long to build keeps all matches, and drops no standby as too slow.
 func TestSimDeployOfALargeLevel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, load := range []time.Duration{500 * time.Millisecond, 1800 * time.Millisecond} {
 		t.Run(fmt.Sprint(load), func(t *testing.T) {
 			simtest.Seeds(t, 2, func(w *simtest.World) {

@@ -40,7 +40,7 @@ func busyCluster(w *simtest.World, nodes int) (ended []string) {
 // Nodes that stop together lose no match and no result, also if a node that stays stalls just then.
 func TestSimStopLosesNothing(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for _, c := range []struct {
 		name             string
@@ -125,7 +125,7 @@ func TestSimStopGivesUpWithAnError(t *testing.T) {
 // A node whose drain is undone, during it or afterwards, is a full member again: it can be the only one that stays.
 func TestSimUndrain(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for _, after := range []time.Duration{0, 20 * time.Millisecond, 90 * time.Second} {
 		simtest.Seeds(t, 1, func(w *simtest.World) {

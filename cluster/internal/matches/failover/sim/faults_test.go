@@ -21,7 +21,7 @@ func TestSimPeace(t *testing.T) {
 // TestSimFaults: one fault at a time loses no match, no input, and shows nothing that was not to stay.
 func TestSimFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 4, func(w *simtest.World) {
 		w.Populate()
@@ -37,7 +37,7 @@ func TestSimFaults(t *testing.T) {
 // may be lost. With data folders, each of those has a result.
 func TestSimChaos(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 4, func(w *simtest.World) {
 		if w.Seed%2 == 0 {

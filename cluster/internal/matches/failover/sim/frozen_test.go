@@ -67,6 +67,9 @@ func oneOf[T any](w *simtest.World, list ...T) T { return list[w.Rand.IntN(len(l
 // A member of a match is stopped with a short grace period while the other two are frozen. Whenever they thaw, before,
 // near or after the end of that period, the match continues.
 func TestSimStopBesideFrozenNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, role := range []string{"standby", "owner", "witness"} {
 		t.Run(role, func(t *testing.T) {
 			simtest.Seeds(t, 2, func(w *simtest.World) {
@@ -251,7 +254,7 @@ func (c frozenCase) wantNoDenial(story string) {
 // otherwise before their clients give up.
 func TestSimPlayersLearnOfALoss(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for name, c := range map[string]struct {
 		fault  func(*simtest.World, *simtest.Node)

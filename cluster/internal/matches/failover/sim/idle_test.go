@@ -332,6 +332,9 @@ func TestSimQuietMatchWithOlderClient(t *testing.T) {
 
 // Whatever happens to the nodes of a quiet match, it loses neither time nor players.
 func TestSimQuietMatchSurvives(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	standby := func(w *quietWorld) *simtest.Node { return w.ByID(w.owner().Failover.Record(w.match.ID).Standby) }
 	cutOff := func(w *quietWorld) { // from the other nodes, not from the players
 		for _, n := range w.Alive() {

@@ -46,7 +46,7 @@ var simPlans = []simtest.Fault{
 // break.
 func TestSimOperator(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		if w.Seed%2 == 0 {
@@ -79,7 +79,7 @@ func TestSimOperator(t *testing.T) {
 // nowhere, and the result is delivered. Every other match continues or has a result too.
 func TestSimEndings(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		w.UseDisks(w.Seed%2 == 0)

@@ -227,7 +227,7 @@ func (r *stepRun) crashAt(role, message int) bool {
 // A match survives the crash of any one node at any moment of a planned step. make test-crashes tries all messages.
 func TestSimCrashAtEveryMessage(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for _, step := range plannedSteps() {
 		for role := range step.nodes {
@@ -247,6 +247,9 @@ func TestSimCrashAtEveryMessage(t *testing.T) {
 
 // Operators see a match as protected all through a planned step.
 func TestSimPlannedStepsStayProtected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, step := range plannedSteps() {
 		if step.birth || step.upgrade {
 			continue

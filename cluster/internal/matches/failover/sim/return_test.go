@@ -83,6 +83,9 @@ func TestSimReturnIsSeamless(t *testing.T) {
 }
 
 func TestSimCrashAtEveryMessageOfTheReturn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for role, name := range roleNames[:asSpare] {
 		t.Run(name, func(t *testing.T) {
 			message := 1
@@ -141,6 +144,9 @@ func TestSimDivergenceAfterTheReturnIsReported(t *testing.T) {
 
 // Each owner keeps checking a match that has switched.
 func TestSimFailedCheckIsReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, before := range map[string]func(*stepRun){
 		"first owner":      func(*stepRun) {},
 		"after a crash":    func(r *stepRun) { r.replaceOwner(true) },

@@ -215,7 +215,7 @@ func TestSimMoveToHangingTarget(t *testing.T) {
 // A match that is waiting for a slow target when the grace period runs out continues or gets a result.
 func TestSimGraceEndsWhileWaiting(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 8, 10, func(w *simtest.World) {
 		w.Conditions.Churn = true // the target is to replay the match

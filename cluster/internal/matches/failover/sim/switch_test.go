@@ -90,6 +90,9 @@ func TestSimSwitchIsSeamless(t *testing.T) {
 
 // Unlike TestSimCrashAtEveryMessage, this always tries all messages, and also checks how the match goes on.
 func TestSimCrashAtEveryMessageOfTheSwitch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for role, name := range roleNames[:asSpare] {
 		t.Run(name, func(t *testing.T) {
 			message := 1

@@ -145,6 +145,9 @@ func (s *scene) awaitExit(want host.Exit, cause func(s *scene)) {
 
 // The exit Parked is missing, because the process ends with it.
 func TestSimMatchesAreCollected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	const world = `{"name":"home"}`
 	leave := func(e host.Exit) func(*scene) { return func(s *scene) { s.owner.Host.Get(s.match).Leave(e) } }
 	for _, c := range []struct {
@@ -202,6 +205,9 @@ func (s *scene) wantMatchForgotten() {
 }
 
 func TestSimStandbysAreCollected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, end := range map[string]func(s *scene){
 		"drained": func(s *scene) { s.drain(s.standby) },
 		"replaced": func(s *scene) {
@@ -229,6 +235,9 @@ func TestSimStandbysAreCollected(t *testing.T) {
 
 // The match goes on with another player. Connections that end with their match are checked with it.
 func TestSimConnectionsAreCollected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, end := range map[string]func(s *scene){
 		"left":      func(s *scene) { s.session.Leave() },
 		"closed":    func(s *scene) { s.session.Close() },
@@ -279,6 +288,9 @@ func (s *scene) ticket(queue, player string) string {
 }
 
 func TestSimTicketsAreCollected(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, c := range []struct {
 		name, queue string
 		end         func(s *scene, ticket string)

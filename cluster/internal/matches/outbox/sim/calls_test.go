@@ -38,7 +38,7 @@ func shopThrough(w *simtest.DiskWorld, db *till, faults func(m *simtest.Match)) 
 // A shop charges once for each purchase, whatever happens to the owner of its match.
 func TestSimCallsThroughFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.UseDisks(sim.Rand.IntN(2) == 0)
@@ -69,6 +69,9 @@ func TestSimCallsThroughFaults(t *testing.T) {
 }
 
 func TestSimCallsThroughRestarts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.SingleNode(t, 2, func(w *simtest.DiskWorld) {
 		db := openBazaar(w, w.UpTo(time.Second))
 		n := w.Boot("")

@@ -51,6 +51,9 @@ func (w world) holders() []*simtest.Node {
 }
 
 func TestSimReplayIsWholeAfterFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 4, func(sim *simtest.World) {
 		sim.Exact = sim.Seed%2 == 1
 		w, m := begin(sim, 4, func(c *cluster.Config) { c.Games[0].Every = 1 + int(sim.Seed%3) })
@@ -80,6 +83,9 @@ func TestSimReplayIsWholeAfterFaults(t *testing.T) {
 }
 
 func TestSimReplayIsWholeAfterARelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w, m := begin(sim, 3, nil)
 		record(w.DiskWorld, func(c *cluster.Config) {
@@ -139,6 +145,9 @@ func TestSimReplayOutlastsItsNodes(t *testing.T) {
 }
 
 func TestSimStoppingNodeChecksConfirmedCopies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	const trip = 200 * time.Millisecond // so that the sample has only a few of the replays
 	stop := func(sim *simtest.World, lost bool) {
 		w, m := begin(sim, 3, nil)

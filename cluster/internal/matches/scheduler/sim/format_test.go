@@ -13,6 +13,9 @@ import (
 // Stops, crashes and migrations leave matches in the format of the previous release, until the operator confirms the
 // upgrade. They then keep the new one.
 func TestSimFormatRisesOnlyWhenConfirmed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, size := range []int{1, 3} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w := &simtest.DiskWorld{World: sim, Single: size == 1}

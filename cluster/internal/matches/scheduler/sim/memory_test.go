@@ -129,6 +129,9 @@ func (h *nodeHeap) Read() memory.Reading {
 
 // A cluster that has taken all the matches it can keeps them through a deploy, and ends protected and even.
 func TestSimDeployWithFullMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, pause := range []time.Duration{0, 40 * time.Second} {
 		simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 			w.Conditions.Hz = 5

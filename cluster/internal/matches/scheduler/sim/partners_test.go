@@ -24,6 +24,9 @@ func strangers(w *simtest.World) (count int) {
 
 // Matches have partners as standbys, use other nodes while all partners are down, and return to partners afterwards.
 func TestSimPartners(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		growZones(w, "abcabcabcabc")
 		time.Sleep(45 * time.Second)

@@ -130,7 +130,7 @@ func TestSimRebalancingLeavesOutUnsuitableNodes(t *testing.T) {
 // A stop or a crash of any node in the middle of a move loses nothing.
 func TestSimStopsDuringRebalancing(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		w.Grow(3)

@@ -73,6 +73,9 @@ func duel(w *simtest.World, n *simtest.Node, name string, latency object) (regio
 }
 
 func TestSimRegionsPlayNearby(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		nodes := w.GrowContinents(3, openDuels(w))
 		for i, home := range simtest.Continents {
@@ -279,6 +282,9 @@ func TestSimRegionsStartSmall(t *testing.T) {
 }
 
 func TestSimWorldsKeepTheirRegions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, false)
 		nodes := w.GrowContinents(2, nil)

@@ -41,6 +41,9 @@ func wantThreeZones(w *simtest.World, when string) {
 
 // Matches survive the loss of one zone after another, because they spread out again when a zone is back.
 func TestSimZones(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		growZones(w, "aabbcc")
 		for range 5 {

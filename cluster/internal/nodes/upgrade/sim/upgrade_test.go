@@ -92,6 +92,9 @@ func TestSimNewClusterHasTheNewestFormats(t *testing.T) {
 }
 
 func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	eachCluster(t, func(w *rig) {
 		w.old, w.Format = true, journal.Previous
 		w.Grow(3)
@@ -121,6 +124,9 @@ func TestSimUpgradeWaitsForItsConfirmation(t *testing.T) {
 
 // The flag of an earlier upgrade stands for the previous release's format.
 func TestSimClusterStopsAtTheFormatThatIsAskedFor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	eachCluster(t, func(w *rig) {
 		for i, format := range []journal.Format{journal.Format8, journal.Previous, journal.Latest()} {
 			w.Format = format

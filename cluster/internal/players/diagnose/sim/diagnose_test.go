@@ -307,6 +307,9 @@ func TestSimWorldSleepsWithItsDiagnostics(t *testing.T) {
 }
 
 func TestSimDeletedPlayerBeginsAnewInASleepingWorld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w := open(sim, 3)
 		tab, _ := w.Stay("ga", w.Games[0].Name, "north")

@@ -25,6 +25,9 @@ import (
 
 // A player's seat and result are found on few nodes, through failovers and migrations, and while nodes are replaced.
 func TestSimWhereaboutsAmongManyNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		w.Grow(11)
 		seats := map[string]string{}

@@ -21,7 +21,7 @@ const playersTabs = 4
 // each. rapid shrinks a failure to a short script, which can be added to TestSimPlayerScripts.
 func TestSimPlayers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for _, c := range []struct {
 		name       string
@@ -58,7 +58,7 @@ func TestSimPlayers(t *testing.T) {
 // match.
 func TestSimPlayerScripts(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	const (
 		// Only a sign-in gives a player two seats with one save. The later one, of tab 1, has the lease.

@@ -11,6 +11,9 @@ import (
 
 // The only seat of a match is promised, and its node goes at once. The seat stays that player's for the rest of 30 s.
 func TestSimAPromisedSeatOutlastsItsNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	ways := map[string]func(*simtest.World) (match string){
 		"room": func(w *simtest.World) string {
 			return wantStatus(w, http.StatusCreated, "loading", "/v1/rooms", nil)

@@ -173,6 +173,9 @@ func TestSimReportsAreClosedAndFiltered(t *testing.T) {
 }
 
 func TestSimDeletedPlayerIsReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, when := range []string{"running", "ended", "stored"} {
 		t.Run(when, func(t *testing.T) { simtest.Run(t, 1, func(sim *simtest.World) { reportDeleted(sim, when) }) })
 	}

@@ -185,6 +185,9 @@ func (c *casual) wantThinking(want bool) {
 }
 
 func TestSimBotsGiveWayInQuickplay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		c := &casual{World: w}
 		w.Change = c.configure

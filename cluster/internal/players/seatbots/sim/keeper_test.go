@@ -68,6 +68,9 @@ func TestSimBotsKeepTheirSeats(t *testing.T) {
 }
 
 func TestSimBotsTakeNoPromisedSeat(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.SingleNode(t, 1, func(w *simtest.DiskWorld) {
 		c := &casual{World: w.World}
 		w.Adjust = c.withoutDefBots
@@ -93,6 +96,9 @@ func TestSimBotsTakeNoPromisedSeat(t *testing.T) {
 }
 
 func TestSimClusterHasOneStandingMatch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		c := &casual{World: w}
 		w.Change = c.withoutDefBots

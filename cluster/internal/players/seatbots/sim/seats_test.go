@@ -180,6 +180,9 @@ func TestSimBotsFollowTheirMatch(t *testing.T) {
 }
 
 func TestSimBotsContinueAfterRestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.SingleNode(t, 2, func(w *simtest.DiskWorld) {
 		d := &doubles{World: w.World}
 		w.Adjust = d.configure

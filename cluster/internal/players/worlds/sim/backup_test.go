@@ -64,6 +64,9 @@ func checkRestoredGold(w *simtest.RealmWorld, run simtest.GoldRun) {
 }
 
 func TestSimGoldThroughABackup(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		w.Games = []game.Def{simtest.RealmRules(true).Game()}
 		w.Redeploy(time.Second)
@@ -85,6 +88,9 @@ func TestSimGoldThroughABackup(t *testing.T) {
 
 // Opening the files of a large folder takes time, in which worlds go on, sleep, wake and are created.
 func TestSimGoldWaitsAtTheBarrier(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.OpenRealm(true, true)
 		data := w.Boot("").Config.Data

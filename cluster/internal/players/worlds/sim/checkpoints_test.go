@@ -31,7 +31,7 @@ func realmVersion(version uint32, loads ...uint32) []game.Def {
 // Each version loads only the one before it, and one that loads nothing destroys nothing.
 func TestSimWorldSleepsThroughDaysAndVersions(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		id := w.Found("north", 7)

@@ -152,6 +152,9 @@ func (w *farmWorld) wakeOf(id string) time.Time {
 }
 
 func TestSimADeployTurnsTheClockOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, version := range []uint32{1, 2} { // its author may forget to raise it
 		simtest.Seeds(t, 1, func(sim *simtest.World) {
 			w := openFarms(sim, false)

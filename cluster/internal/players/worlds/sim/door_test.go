@@ -275,6 +275,9 @@ func (w *farmWorld) signIn(guest, account string) farmAnswer {
 }
 
 func TestSimAStableIDStays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w, inn := openFarms(sim, false), farmRules()
 		inn.Def.Name, inn.Def.SaveName, inn.Def.StableIDs = "inn", "farm", false

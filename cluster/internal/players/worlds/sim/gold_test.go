@@ -17,6 +17,9 @@ import (
 )
 
 func TestSimGoldInPeace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
 		w.Grow(3)
@@ -26,6 +29,9 @@ func TestSimGoldInPeace(t *testing.T) {
 
 // The first node with the flag changes the schema under the others.
 func TestSimGoldThroughAConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
 		w.Format = journal.Previous
@@ -49,7 +55,7 @@ func TestSimGoldThroughAConfirmation(t *testing.T) {
 // Whatever happens to nodes, the network and the database, the gold in worlds and saves keeps its total.
 func TestSimGoldThroughFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 3, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
@@ -80,6 +86,9 @@ func TestSimGoldThroughFaults(t *testing.T) {
 }
 
 func TestSimGoldOnOneNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.OpenRealm(true, true)
 		n := w.Boot("")
@@ -104,7 +113,7 @@ func TestSimGoldOnOneNode(t *testing.T) {
 // Each of these variants breaks one rule of the protocols, and the count of the gold must notice.
 func TestSimGoldCatchesBrokenVariants(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	repeat := func(d time.Duration, f func()) {
 		for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {

@@ -94,6 +94,9 @@ func TestSimRestoreLeavesSavesAlone(t *testing.T) {
 
 // A release empties the vault while the world runs, and then fails in every tick.
 func TestSimRestoreAfterABadRelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		w.Stay("ga", "realm", "north")
 		id := w.Found("north", 7)
@@ -195,7 +198,7 @@ func TestSimHistoryThroughABackup(t *testing.T) {
 // stuck: moveGold fails unless all worlds fall asleep, wake, and give their saves back.
 func TestSimRestoreAmidTransfers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		w.Games = []game.Def{simtest.RealmRules(true).Game()}

@@ -121,6 +121,9 @@ func TestSimTheLineOfAWorldOutlastsItsNode(t *testing.T) {
 
 // A world that has woken only because its held seats expire would fall asleep again within a second.
 func TestSimAWorldStaysAwakeForPromisedSeats(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, single := range map[string]bool{"one node": true, "three nodes": false} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Seeds(t, 1, func(sim *simtest.World) {

@@ -178,6 +178,9 @@ func TestSimWaitingTimersSurviveACrash(t *testing.T) {
 }
 
 func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		restartWith(w, fragileRealm(false))
 		id, playing := w.Found("north", 1), tryWorld(w, "ga", "north", time.Minute)
@@ -228,7 +231,7 @@ func TestSimTransferToAFailedWorldIsRefusedAtOnce(t *testing.T) {
 // Worlds fail again and again while players trade, travel and send gold.
 func TestSimFailingWorldsConserveGold(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		var fixed atomic.Bool
@@ -258,6 +261,9 @@ func TestSimFailingWorldsConserveGold(t *testing.T) {
 
 // A world fails between accepting a transfer and seating its player, who plays on elsewhere until the fix.
 func TestSimArrivalWaitsForAFailedWorld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		var broken atomic.Bool
 		rules := simtest.RealmRules(false)
@@ -305,6 +311,9 @@ func TestSimArrivalWaitsForAFailedWorld(t *testing.T) {
 }
 
 func TestSimUnloadableWorldShows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		restartWith(w, fragileRealm(false))
 		id := w.Found("north", 1)
@@ -420,6 +429,9 @@ func TestSimUnloadableWorldLetsItsPlayersGo(t *testing.T) {
 
 // The operator frees the saves of a world that cannot be loaded. After the rollback, no gold is lost or doubled.
 func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, crash := range map[string]bool{"stop": false, "crash": true} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Everywhere(t, func(w *simtest.RealmWorld) {

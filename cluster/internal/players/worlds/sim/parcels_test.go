@@ -92,6 +92,9 @@ func post(version uint32) (game.Def, []cluster.Service) {
 
 // Every kind of value waits through a release that panics on it, and through the rollback to one that cannot read it.
 func TestSimValuesWaitForAVersionThatReadsThem(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		var services []cluster.Service
 		configure := w.Adjust

@@ -146,10 +146,13 @@ func mintReleases() (list []mintRelease) {
 
 // The rehearsal finds something exactly if the deploy then locks the player out, or loses an event or gold.
 func TestSimRehearsalPredictsTheDeploy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for i, r := range mintReleases() {
 		t.Run(r.name, func(t *testing.T) {
 			simtest.Run(t, *simtest.FirstSeed+uint64(i), func(sim *simtest.World) {
-				w := sim.OpenRealm(testing.Short() || sim.Rand.IntN(2) == 0, false)
+				w := sim.OpenRealm(sim.Rand.IntN(2) == 0, false)
 				w.Games = []game.Def{mintGame[lot, lot, lot, lot](1, "", r.stake)}
 				if w.Single {
 					w.Boot("")

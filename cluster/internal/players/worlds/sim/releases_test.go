@@ -193,13 +193,13 @@ func (s *studio) settle() (surplus int32) {
 // Through deploys, rollbacks, sleeps, panics, kills and a database that goes back, every world opens and has each
 // migration once, and the gold keeps its total.
 func TestSimReleases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, nodes := range map[string]int{"single": 1, "cluster": 3} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Seeds(t, 2, func(sim *simtest.World) {
 				s, steps := newStudio(sim, nodes), 10
-				if testing.Short() {
-					steps = 3
-				}
 				for range steps {
 					s.act()
 				}

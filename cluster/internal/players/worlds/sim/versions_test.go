@@ -64,6 +64,9 @@ func TestSimRewrittenWorldKeepsItsMigration(t *testing.T) {
 // A world that sleeps through a release gets its migration, and wakes for the timer that this has started. What its
 // creator has set stays, and the rest follows the release.
 func TestSimSleepingWorldIsMigrated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	type dividend struct{ Gold int32 }
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		id := w.Found("north", 7)

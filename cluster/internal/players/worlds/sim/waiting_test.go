@@ -10,6 +10,9 @@ import (
 
 // Nobody visits a world whose timer has panicked.
 func TestSimSleepingWorldRunsWhatWaitsAfterAFix(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		w.Games = []game.Def{mintGame[lot, lot, lot, lot](1, "timer panics", 7)}
 		w.Redeploy(time.Second)

@@ -16,7 +16,7 @@ func outage(w *simtest.World) {
 // or has one result, and nothing that a player saw was taken back.
 func TestSimTwoFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 6, func(sim *simtest.World) {
 		w := sim.UseDisks(true)
@@ -52,7 +52,7 @@ func TestSimTwoFaults(t *testing.T) {
 // Matches end between two faults and during the second one. None gets a second result.
 func TestSimEndingsBetweenTwoFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.UseDisks(sim.Seed%2 == 0)

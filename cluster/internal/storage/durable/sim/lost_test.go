@@ -34,7 +34,7 @@ func wantOutcomeEverywhere(w *simtest.DiskWorld, m *simtest.Match, want string) 
 // Both folders with a match's result stay away until its first owner has reported it as lost. Then one comes back.
 func TestSimRealResultReplacesLost(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := sim.UseDisks(sim.Seed%2 == 0)

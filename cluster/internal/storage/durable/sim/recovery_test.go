@@ -52,7 +52,7 @@ func TestSimMatchesOutlastAPartitionOfAllNodes(t *testing.T) {
 
 func TestSimIsolatedOwnerReportsNothing(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
 		owner := w.Hosts(w.Matches[0])[0]
@@ -72,6 +72,9 @@ func TestSimIsolatedOwnerReportsNothing(t *testing.T) {
 const absenceLimit = 10 * time.Minute
 
 func TestSimOwnerAfterTwoCrashes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, folders := range map[string]bool{"they return": true, "they are replaced": false} {
 		t.Run(name, func(t *testing.T) {
 			durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
@@ -151,11 +154,11 @@ func TestSimFinishedMatchIsNotLostAfterAllNodesWereReplaced(t *testing.T) {
 
 // The first owner's marker must not stand in for a later owner's folder, which may have the result.
 func TestSimMarkerWaitsForTheFolderOfALaterOwner(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, finish := range map[string]bool{"it has the result": true, "it stays away": false} {
 		t.Run(name, func(t *testing.T) {
-			if !finish && testing.Short() {
-				t.Skip("long simulation: make test-long")
-			}
 			simtest.Seeds(t, 1, func(sim *simtest.World) {
 				w := sim.UseDisks(sim.Seed%2 == 0)
 				w.BootCluster(make([]string, 5)...)
@@ -221,6 +224,9 @@ func TestSimMarkerOfANewMatchWaitsForALaterOwner(t *testing.T) {
 
 // The standby finishes the match. Then it and the witness crash and are replaced, so no node remembers the takeover.
 func TestSimNoLossIsReportedWhileTheStandbyMayHaveContinued(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, crash := range map[string]bool{"the owner crashed": true, "the owner was cut off": false} {
 		t.Run(name, func(t *testing.T) {
 			durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
@@ -247,7 +253,7 @@ func TestSimNoLossIsReportedWhileTheStandbyMayHaveContinued(t *testing.T) {
 
 func TestSimIsolationDoesNotUseUpThePatience(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.UseDisks(true)
@@ -268,7 +274,7 @@ func TestSimIsolationDoesNotUseUpThePatience(t *testing.T) {
 // A node that is alone asks less and less often. The time since its last question is no part of the patience.
 func TestSimHoursAloneDoNotUseUpThePatience(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.UseDisks(true)
@@ -509,7 +515,7 @@ func TestSimCrashWithReplacedNodesIsReported(t *testing.T) {
 	for name, both := range map[string]bool{"all nodes": false, "owner and standby": true} {
 		t.Run(name, func(t *testing.T) {
 			if !both && testing.Short() {
-				t.Skip("long simulation: make test-long")
+				t.Skip("long simulation: make test-sim")
 			}
 			durableCluster(t, func(w *simtest.DiskWorld, nodes []*simtest.Node) {
 				m := w.Matches[0]

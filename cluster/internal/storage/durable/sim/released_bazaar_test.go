@@ -99,10 +99,16 @@ func (w *releasedWorlds) checkBazaars() {
 }
 
 func TestSimReleasedBackupOfBazaars(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	openBazaars(t, release.restore, (*releasedWorlds).checkBazaars)
 }
 
 func TestSimReleasedCheckpointsOfBazaars(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	openBazaars(t, func(r release, t *testing.T, address string) string {
 		r.loadDatabase(t, address)
 		return ""
@@ -110,6 +116,9 @@ func TestSimReleasedCheckpointsOfBazaars(t *testing.T) {
 }
 
 func TestSimReleasedLineups(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	openBazaars(t, release.restore, func(w *releasedWorlds) {
 		time.Sleep(time.Second)
 		wantFields(w.DiskWorld, w.node, "/v1/matches/"+w.ids["paused"], `"paused"`)
@@ -129,6 +138,9 @@ func TestSimReleasedLineups(t *testing.T) {
 
 // Kim's ticket keeps its role and map, and Lou has to wait for having declined.
 func TestSimReleasedWishesAndOffences(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	openBazaars(t, release.restore, func(w *releasedWorlds) {
 		for _, x := range []struct{ player, state string }{
 			{`{"id":"lou"}`, "waiting"},

@@ -338,7 +338,7 @@ func populateCluster(w *simtest.DiskWorld, size int) []*simtest.Node {
 // Every match of a cluster that stops as a whole is parked exactly once, and continues.
 func TestSimParking(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 4, func(sim *simtest.World) {
 		w := &simtest.DiskWorld{World: sim}
@@ -367,7 +367,7 @@ func TestSimParking(t *testing.T) {
 // middle of a stop, nor a parked file that was copied back.
 func TestSimStaleFiles(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 3, func(sim *simtest.World) {
 		w := &simtest.DiskWorld{World: sim}
@@ -409,7 +409,7 @@ func TestSimStaleFiles(t *testing.T) {
 // If nodes are killed or cut off while the cluster stops, each match continues on one node or gets one result.
 func TestSimParkingUnderFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 4, func(sim *simtest.World) {
 		w := &simtest.DiskWorld{World: sim}

@@ -125,7 +125,7 @@ func TestSimSleepingSeatFollowsIntoTheAccount(t *testing.T) {
 
 func TestSimCardsOverDays(t *testing.T) {
 	if testing.Short() {
-		t.Skip("takes weeks of virtual time: make test-long")
+		t.Skip("takes weeks of virtual time: make test-sim")
 	}
 	simtest.SingleNode(t, 1, func(w *simtest.DiskWorld) {
 		w.Adjust = func(c *cluster.Config) { c.Games, c.SeatHold, c.EmptyAfter = []game.Def{cards.Game()}, 0, 0 }
@@ -243,6 +243,9 @@ func TestSimRequestsWhileFallingAsleep(t *testing.T) {
 }
 
 func TestSimTurnBasedMatchOutlivesTheCluster(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, false)
 		w.Games = []game.Def{cards.Game()}

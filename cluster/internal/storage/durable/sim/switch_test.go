@@ -90,6 +90,9 @@ func bootSwitched(w *simtest.DiskWorld, mishaps *simtest.Mishaps) (n *simtest.No
 
 // A crash at any moment of the way back takes nothing back: during the check, the load and the first replays.
 func TestSimDurableCrashInTheReturn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	const perTick, ticks = 3, 8
 	moments := map[bool]int{} // by whether the file had records
 	for i := range ticks * perTick {

@@ -78,6 +78,9 @@ func TestSimNoGuestExpiresWhileANodeIsBehind(t *testing.T) {
 }
 
 func TestSimVisitOutlivesItsNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	const visitor = "gvisitor222222222"
 	for _, nodes := range []int{1, 3} {
 		simtest.Run(t, 1, func(sim *simtest.World) {

@@ -55,6 +55,9 @@ func armoryGame() game.Def {
 }
 
 func TestSimPurchaseAtTheEndOutlastsAFault(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	kill := func(w *fairWorld, owner *simtest.Node) { w.Kill(owner) }
 	restart := func(w *fairWorld, owner *simtest.Node) { w.Boot(w.ShutDown(0, owner)[0]) }
 	for name, c := range map[string]struct {

@@ -134,7 +134,7 @@ func TestSimCreateOnce(t *testing.T) {
 // a second match.
 func TestSimCreateOnceInRuins(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		w.Plans = []simtest.Fault{massacre}
@@ -253,7 +253,7 @@ func twice(history []porcupine.Operation) (text string) {
 // except one that the three accepted before they noticed.
 func TestSimSplit(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		w.Grow(7)

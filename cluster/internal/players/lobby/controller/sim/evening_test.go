@@ -31,10 +31,10 @@ const (
 // Players of hidden skill play two against two, alone and in parties. Some never come, leave, close the tab or are
 // kicked. Meanwhile nodes die, every other one being the lobby's leader.
 func TestSimEvening(t *testing.T) {
-	players := 2000
 	if testing.Short() {
-		players = 200
+		t.Skip("long simulation: make test-sim")
 	}
+	players := 2000
 	simtest.Share(t, 1, 20, func(sim *simtest.World) {
 		e := openEvening(sim)
 		var all []*regular

@@ -40,10 +40,13 @@ const (
 
 // By default, each limit is tried on one node or on three. With -simseeds, it is tried on both.
 func TestSimFestival(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for i, limit := range []string{byMatches, byPlayers, byCPU, byMemory} {
 		for _, nodes := range []int{1, 3} {
 			t.Run(fmt.Sprint(limit, " ", nodes), func(t *testing.T) {
-				if *simtest.SeedCount == 0 && (nodes != 1+2*(i%2) || testing.Short() && i > 0) {
+				if *simtest.SeedCount == 0 && nodes != 1+2*(i%2) {
 					t.Skip("long simulation: use -simseeds")
 				}
 				simtest.Share(t, 1, 4, func(w *simtest.World) {
@@ -77,7 +80,7 @@ var faultOf = map[string]string{
 
 func TestSimFestivalCatchesBrokenVariants(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	for variant, want := range faultOf {
 		t.Run(variant, func(t *testing.T) {

@@ -16,6 +16,9 @@ import (
 
 // Ten times as many players come as the nodes can serve, and most of them give up without a word.
 func TestSimLineIsFair(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	alone := way{"/v1/rooms", object{"seats": 1}} // a room for two would keep a seat for a friend who never comes
 	for name, ways := range map[string][]way{
 		"tickets": {byQueue("duel")}, "quickplay": {byQuickplay}, "mixed": {byQueue("duel"), byQuickplay, alone},
@@ -72,6 +75,9 @@ func rush(w *simtest.World, ways []way, kill bool) {
 // A long line stands still, and then large nodes are added. The limit of the calls is a twentieth of what it costs here
 // to pass each poll on to the leader.
 func TestSimLongLineCostsLittleAndKeepsItsOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, by := range map[string]way{"tickets": byQueue("duel"), "quickplay": byQuickplay} {
 		t.Run(name, func(t *testing.T) {
 			simtest.Run(t, 1, func(w *simtest.World) {

@@ -143,6 +143,9 @@ func TestSimLeaversWait(t *testing.T) {
 }
 
 func TestSimDeletionInAMatchKeepsTheWait(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	onOneAndThree(t, `"size":2,"backfill":false,"leaver_wait":["10m"]`, func(v *venue) {
 		ann, bob := v.person("gann"), v.person("bob")
 		mine, theirs := ann.queue(plain), bob.queue(plain)

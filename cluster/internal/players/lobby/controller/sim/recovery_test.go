@@ -285,7 +285,7 @@ var ticketModel = porcupine.Model{
 // TestSimTicketsLinearizable: whatever breaks, a history without a recovery is linearizable.
 func TestSimTicketsLinearizable(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 2, ticketShare, func(w *simtest.World) {
 		w.Grow(5)

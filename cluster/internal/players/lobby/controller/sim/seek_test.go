@@ -282,7 +282,7 @@ func twoFaults(w *simtest.World) string {
 // TestSimTicketsTwoFaults: every ticket is accounted for after a second fault during the recovery from a first.
 func TestSimTicketsTwoFaults(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 2, ticketShare, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.EmptyAfter = 5 * time.Second } // nobody plays them
@@ -297,7 +297,7 @@ func TestSimTicketsTwoFaults(t *testing.T) {
 // TestSimTickets: whatever breaks, every ticket is accounted for, and no match gets more players than it is for.
 func TestSimTickets(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 2, ticketShare, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.EmptyAfter = 5 * time.Second } // nobody plays them
@@ -316,7 +316,7 @@ func TestSimTickets(t *testing.T) {
 // TestSimTicketsKept: one fault at a time, of any kind, loses and changes no ticket.
 func TestSimTicketsKept(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 1, ticketShare, func(w *simtest.World) {
 		w.Grow(5)
@@ -349,7 +349,7 @@ func TestSimTicketsKept(t *testing.T) {
 // for long.
 func TestSimTicketsThroughTwoKills(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Share(t, 1, ticketShare, func(w *simtest.World) {
 		w.Grow(3)

@@ -67,7 +67,7 @@ func TestSimLeaveWhileTheLeaderDies(t *testing.T) {
 // Deploys lose no ticket and no key, and need no recovery, even if the nodes that stay stall for seconds.
 func TestSimDeploysKeepTheLobby(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long simulation: make test-long")
+		t.Skip("long simulation: make test-sim")
 	}
 	type step struct{ add, stop int } // the oldest nodes are stopped together
 	for name, steps := range map[string][]step{

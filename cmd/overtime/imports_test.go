@@ -89,7 +89,7 @@ var rules = map[string]rule{
 	"game/gametest": {own: []string{"game", "game/internal/calls", "game/internal/cause", "game/internal/hosting",
 		"game/internal/past", "game/internal/shortinput", "game/journal", "game/loop", "game/predict", "game/structs",
 		"game/internal/finding", "game/internal/inspect", "game/internal/sourcecheck", "game/internal/binding",
-		"game/internal/running", "game/internal/dynamic",
+		"game/internal/running", "game/internal/dynamic", "game/internal/rope",
 		"game/textfile"},
 		not: []string{"net"}},
 	"game/structs": {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/calls"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // A Cluster runs several matches together, and delivers transfers, grants and players' saves between them. Create one
@@ -49,7 +49,6 @@ type SaveKey struct {
 
 // accepted is a transfer whose sender is about to learn that.
 type accepted struct {
-	from    *Sim
 	to      *Sim
 	arrival game.Arrival
 	players []game.Player
@@ -75,7 +74,7 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	def, setup := c.Games[i], game.Setup{Seed: uint64(len(c.Matches) + 1), Name: to.Name, Settings: to.Settings}
 	if to.Name != "" {
 		for _, s := range c.Matches {
-			if s.Def.Name == def.Name && s.Setup.Name == to.Name && !s.over() {
+			if s.Def.Name == def.Name && s.Setup.Name == to.Name && !s.harness.Over() {
 				return s, nil
 			}
 		}
@@ -93,15 +92,11 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	s, err := New(def, setup)
 	if err == nil {
 		s.Services = c.Services
+		s.store = func(number uint32) { c.store(s, number) }
 		s.SetTime(c.Now())
 		c.Matches, c.seats[s] = append(c.Matches, s), map[uint32]string{}
 	}
 	return s, err
-}
-
-// over reports whether a server would have ended the match.
-func (s *Sim) over() bool {
-	return s.Finished || s.Ended && s.Def.Rounds > 0 && int(s.Setup.Round) >= s.Def.Rounds
 }
 
 // Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
@@ -132,13 +127,13 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 		c.load(s, number)
 		return s, number, nil
 	}
-	if slices.Contains(s.yielded, number) {
+	if s.harness.Yielded(number) {
 		if err := c.evict(*s.Player(number), s); err != nil {
 			return nil, 0, err
 		}
 		c.renew(s, number)
 	}
-	if slices.Contains(s.leaving, number) && !s.Player(number).Online {
+	if s.harness.Leaving(number) && !s.Player(number).Online {
 		s.Reload(number)
 	}
 	return s, number, nil
@@ -148,24 +143,11 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 // returns nil and 0 if there is none.
 func (c *Cluster) Where(id string) (*Sim, uint32) {
 	for _, s := range slices.Backward(c.Matches) {
-		if number := s.numberOf(id); number != 0 && !s.over() {
+		if number := s.numberOf(id); number != 0 && !s.harness.Over() {
 			return s, number
 		}
 	}
 	return nil, 0
-}
-
-func saveKey(s *Sim, id string) SaveKey { return SaveKey{cmp.Or(s.Def.SaveName, s.Def.Name), id} }
-
-func (c *Cluster) load(s *Sim, number uint32) {
-	id := s.Player(number).ID
-	if _, seated := c.seats[s][number]; seated || !s.Def.Saves || id == "" {
-		return
-	}
-	if s.Saves == nil {
-		s.Saves = map[uint32][]byte{}
-	}
-	s.Saves[number], c.seats[s][number] = c.Saves[saveKey(s, id)], id
 }
 
 // Step calls [Sim.Think] and [Sim.Step] for every running match, and then delivers their transfers. A match that has
@@ -173,28 +155,27 @@ func (c *Cluster) load(s *Sim, number uint32) {
 func (c *Cluster) Step() {
 	c.steps++
 	for _, s := range c.Matches {
-		if s.Ended && !s.over() {
+		if s.Ended && !s.harness.Over() {
 			if err := s.NextRound(); err != nil {
 				panic(err) // the same settings made the first round
 			}
 		}
-		if !s.gone() || len(s.transferred)+len(s.arrivals) > 0 {
+		if !s.harness.Gone() {
 			s.Clock = game.Clock{Tick: s.Tick + 1, Time: c.Now(), Hz: s.Setup.Hz}
 			c.renewFree(s)
 			s.Think()
 			c.stepWithGrants(s)
-			c.store(s)
 		}
 	}
 	for _, a := range c.accepted {
-		kept := func(p game.Player) bool { return !c.receive(a, p) }
+		kept := func(p game.Player) bool { return !c.receive(a.to, p) }
 		for _, number := range a.to.Arrive(a.arrival, slices.DeleteFunc(a.players, kept)...) {
 			c.load(a.to, number)
 		}
 	}
 	c.accepted = nil
 	for i, s := range c.Matches {
-		for len(s.Transfers) > 0 && !s.delaysTransfer() {
+		for len(s.Transfers) > 0 && !s.harness.Delays(s.transfers[0]) {
 			err := c.offer(s, game.Origin{Match: fmt.Sprint("m", i+1), Game: s.Def.Name, Name: s.Setup.Name})
 			if err != nil {
 				err = fmt.Errorf("%w: %w", game.ErrCallRefused, err)
@@ -211,74 +192,43 @@ func (c *Cluster) Run(n int) {
 	}
 }
 
-// store keeps the saves of a match's players, including those who have just left.
-func (c *Cluster) store(s *Sim) {
-	for _, number := range slices.Sorted(maps.Keys(c.seats[s])) {
-		id := c.seats[s][number]
-		switch save := s.Saves[number]; {
-		case slices.Contains(s.yielded, number):
-		case len(save) > 0:
-			c.Saves[saveKey(s, id)] = save
-		default:
-			delete(c.Saves, saveKey(s, id))
-		}
-		if s.Player(number) == nil && (!s.leaves(number) || s.gone()) { // the game may save at the leave
-			delete(c.seats[s], number)
-		}
-	}
-}
-
 // offer accepts the oldest transfer of a match, or returns why it is refused.
 func (c *Cluster) offer(s *Sim, from game.Origin) error {
-	x := s.Transfers[0]
 	if c.Refuse != nil {
-		if err := c.Refuse(s, x); err != nil {
+		if err := c.Refuse(s, s.Transfers[0]); err != nil {
 			return err
 		}
 	}
-	x.To.Game = cmp.Or(x.To.Game, s.Def.Name)
-	to, err := c.Match(x.To)
+	destination := s.Transfers[0].To
+	destination.Game = cmp.Or(destination.Game, s.Def.Name)
+	to, err := c.Match(destination)
 	if err != nil {
 		return err
 	}
-	a, free := accepted{from: s, to: to}, c.freeSeats(to)
-	a.arrival = game.Arrival{Kind: x.Kind, From: from, Data: x.Data}
-	newcomers, door := 0, error(nil)
-	for _, number := range x.Players {
-		if p := s.Player(number); p != nil {
-			who := game.Player{ID: p.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims}
-			a.players = append(a.players, who)
-			if to.numberOf(p.ID) == 0 {
-				v := game.Visitor{Player: who, Transfer: x.Kind, From: from}
-				door = cmp.Or(door, to.askDoor(v, free-newcomers))
-				newcomers++
-			}
-		}
-	}
-	switch {
-	case to == s:
+	if to == s {
 		return errors.New(calls.RefusedSelf)
-	case !calls.Accepts(&to.Def, x.Kind, x.Data, len(x.Players)):
-		return errors.New(calls.RefusedKind(to.Def.Name, x.Kind))
-	case to.Def.Saves && to.Def.LargeSaves && len(x.Players) > calls.MaxLargeParty:
-		return errors.New(calls.RefusedLargeParty)
-	case newcomers > 0 && to.Locked:
-		return errors.New(calls.RefusedLocked)
-	case door != nil:
-		return door
-	case newcomers > max(0, free):
-		return errors.New(calls.RefusedFull)
+	}
+	x, _ := loop.ParseTransfer(s.transfers[0].Request) // the match has written it
+	x.From = from
+	a := accepted{to: to, arrival: game.Arrival{Kind: x.Kind, From: from, Data: x.Data}}
+	for i := range x.Players {
+		t := &x.Players[i]
+		t.ID = cmp.Or(t.ID, fmt.Sprint(from.Match, "-", t.Number)) // those of Sim.Bot have none
+		a.players = append(a.players, game.Player{ID: t.ID, Name: t.Name, Bot: t.Bot, Claims: t.Claims})
+	}
+	if err := to.edited().Refusal(&x, c.arriving(to)); err != nil {
+		return err
 	}
 	c.accepted = append(c.accepted, a)
 	return nil
 }
 
-func (c *Cluster) freeSeats(s *Sim) int {
-	free := s.freeSeats()
+// arriving returns the ids of the players who are on their way to a match.
+func (c *Cluster) arriving(s *Sim) (ids []string) {
 	for _, a := range c.accepted {
-		if a.to == s {
-			free -= len(a.players)
+		for i := 0; a.to == s && i < len(a.players); i++ {
+			ids = append(ids, a.players[i].ID)
 		}
 	}
-	return free
+	return ids
 }

@@ -15,7 +15,7 @@ const rewindMargin = 50
 func definitionFindings(s *Sim) (list []finding.Finding) {
 	def, hz := &s.Def, s.Setup.Hz
 	needed := (2*def.Every+2)*1000/hz + rewindMargin
-	if s.past != nil && int(past.Ticks(*def, hz))*1000/hz <= needed {
+	if def.Remembers() && int(past.Ticks(*def, hz))*1000/hz <= needed {
 		list = append(list, finding.Finding{
 			Rule: "rewind", Symbol: stateSymbol(s.Match),
 			Problem: fmt.Sprintf("Def.Rewind is %d ms, but at %d Hz a screen is %d ms behind even without a round trip",

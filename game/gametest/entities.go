@@ -29,11 +29,9 @@ func personalKinds(def game.Def, setup game.Setup) map[uint8]int {
 		if err != nil {
 			return nil, nil
 		}
-		for n := uint32(1); n <= number; n++ {
-			if s.Join(game.Player{Name: "player"}); n < number {
-				s.remove(n)
-				s.events = nil // so that the game sees only the last one
-			}
+		if number != 0 {
+			s.harness.Continue(0, number-1)
+			s.Join(game.Player{Name: "player"})
 		}
 		s.Step()
 		if joined = rowsByKind(s.Rows); number != 0 {

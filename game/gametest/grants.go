@@ -27,9 +27,10 @@ func (s *Sim) Give(player uint32, kind string, value any) error {
 
 // delivery returns the argument of the invocation that delivers a grant.
 func (s *Sim) delivery(player uint32, g game.Grant) []byte {
+	s.grants++
 	g.To = s.Player(player).ID
 	b := binary.LittleEndian.AppendUint32(nil, player)
-	return append(binary.LittleEndian.AppendUint64(b, 0), g.Call().Request...)
+	return append(binary.LittleEndian.AppendUint64(b, s.grants), g.Call().Request...)
 }
 
 func accepts(def game.Def, kind string) bool {
@@ -38,16 +39,15 @@ func accepts(def game.Def, kind string) bool {
 
 // stepWithGrants steps a match with the grants that wait for its players, and takes those that it sends.
 func (c *Cluster) stepWithGrants(s *Sim) {
-	first, delivered := len(s.invocations), []int(nil) // indexes into Grants
+	var delivered [][2]int // indexes into Grants, and into the tick's invocations
 	for i, g := range c.Grants {
 		if number := c.seatForGrant(s, g); number != 0 {
-			in := game.Invocation{Method: game.GrantService, Argument: s.delivery(number, g)}
-			s.invocations, delivered = append(s.invocations, in), append(delivered, i)
+			delivered = append(delivered, [2]int{i, s.harness.Invoke(game.GrantService, s.delivery(number, g))})
 		}
 	}
-	s.Step()
-	for k, i := range slices.Backward(delivered) {
-		if in := s.handed.Invocations[first+k]; in.Err == nil && in.Reply != nil {
+	s.step()
+	for _, d := range slices.Backward(delivered) {
+		if i := d[0]; s.harness.Reply(d[1]).Err == nil {
 			c.Grants = slices.Delete(c.Grants, i, i+1)
 		}
 	}
@@ -66,7 +66,7 @@ func (c *Cluster) stepWithGrants(s *Sim) {
 func (c *Cluster) seatForGrant(s *Sim, g game.Grant) uint32 {
 	for _, other := range slices.Backward(c.Matches) {
 		number := other.numberOf(g.To)
-		if number == 0 || other.over() || slices.Contains(other.yielded, number) {
+		if number == 0 || other.harness.Over() || other.harness.Yielded(number) {
 			continue
 		}
 		if other == s && accepts(s.Def, g.Kind) && !s.Player(number).Spectator {

@@ -20,8 +20,11 @@ func (stepFunc) Load([]byte) error    { return nil }
 
 // enterGame returns a match with player 1, whose id is "a".
 func enterGame(t *testing.T, step stepFunc) (*gametest.Cluster, *gametest.Sim) {
-	def := witnessDef(nil, 1, false, false)
-	def.New = func(game.Setup) (game.Match, error) { return step, nil }
+	def := game.Def{
+		Name: "witness", Version: 1, Saves: true, Arrivals: []string{"door"},
+		Kinds: []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
+		New:   func(game.Setup) (game.Match, error) { return step, nil },
+	}
 	c := gametest.NewCluster(def)
 	s, _, err := c.Enter(game.Destination{Game: def.Name}, game.Player{ID: "a"})
 	if err != nil {
@@ -86,7 +89,6 @@ type oldFormat struct{ *gametest.Sim }
 
 func (oldFormat) SawByKeyOnly() bool { return true }
 
-// These are the calls whose effects the game cannot see, so that TestSimIsLikeAServer does not cover them.
 func TestProxyPassesEffectsOn(t *testing.T) {
 	_, s := enterGame(t, nil)
 	tick := game.Tick{Host: loop.HostProxy{To: func() game.Host { return oldFormat{s} }}}

@@ -57,7 +57,7 @@ func (s *stamp) note(value any, clock int64) {
 func (s *stamp) holds() bool { return s.written && !s.refuted && (s.repeated || s.offset == 0) }
 
 func (r *refusals) before(s *Sim, player uint32) {
-	r.player, r.state, r.save = player, s.Match.Save(r.state[:0]), s.Saves[player]
+	r.player, r.state, r.save = player, s.Match.Save(r.state[:0]), s.Saved(player)
 }
 
 func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
@@ -78,7 +78,7 @@ func (r *refusals) refused(s *Sim, refusal inspect.Refusal, liveSaves bool) {
 		visitChanges("state", r.state, r.scratch, note)
 	}
 	if !liveSaves {
-		visitChanges("save", r.save, s.Saves[r.player], note)
+		visitChanges("save", r.save, s.Saved(r.player), note)
 	}
 	if refusal.ChangedTimers {
 		note("the timers", nil)

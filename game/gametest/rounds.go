@@ -2,12 +2,9 @@ package gametest
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
-	"github.com/overtime-server/overtime/game/internal/hosting"
-	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -15,36 +12,31 @@ import (
 // NextRound first runs the last tick of the intermission, and passes the resulting state to the new round. As on a
 // server, the next Step has the same tick number and input. NextRound returns an error if Def.New fails.
 func (s *Sim) NextRound() error {
-	setup := s.Setup
-	setup.Seed, setup.Round = hosting.RoundSeed(s.seed, setup.Round+1), setup.Round+1
-	next := setup
 	if s.Def.Intermission {
+		s.harness.EndRound()
 		s.Ended = true
-		s.beginTick()
-		s.sameTick = true
-		for s.step(); len(s.events) > 0; { // the leaves of whom it has kicked
-			s.step()
+		s.step()
+		for s.Tick--; s.harness.HasKicked(); s.Tick-- {
+			s.runTick()
 		}
-		s.Tick--
+		s.sameTick = true
 	}
-	next.Previous = running.Previous(&s.Def, s.Match)
-	m, err := s.Def.New(next)
+	err := s.edited().NextRound(func(next game.Setup) error {
+		setup := s.Setup
+		setup.Seed, setup.Round, setup.Previous = next.Seed, next.Round, next.Previous
+		m, err := s.Def.New(setup)
+		if err == nil {
+			setup.Previous = nil
+			s.Setup, s.Match = setup, m
+		}
+		return err
+	})
 	if err != nil {
 		return fmt.Errorf("new round: %w", err)
 	}
-	s.Setup, s.Match, s.rand = setup, m, *game.NewRand(setup.Seed)
-	s.Ended, s.Finished, s.CalledOff, s.FinalScores, s.began = false, false, false, nil, s.Tick+1
-	s.finale = finale{}
-	s.lineup.NextRound()
-	s.events = slices.DeleteFunc(s.events, func(e game.Event) bool {
-		return e.Kind != game.EventAdmin && (e.Kind != game.EventCommand || s.index(e.Player) < 0)
-	})
-	for i, p := range s.Players {
-		s.events = slices.Insert(s.events, i, game.Event{Kind: game.EventJoin, Player: p.Number})
-	}
-	if s.past != nil {
-		s.past.Clear()
-	}
+	s.Finished, s.CalledOff = false, false
+	s.FinalScores, s.final = nil, false
+	s.show()
 	return nil
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/shortinput"
 )
 
@@ -40,7 +39,7 @@ func Snapshot(def game.Def, o Options) (Saved, error) {
 	}
 	setup := s.Setup
 	setup.Static = nil
-	k := Saved{def.Version, setup, s.Tick, s.lastID, slices.Clone(s.Players), s.Match.Save(nil), 0}
+	k := Saved{def.Version, setup, s.Tick, s.NextID() - 1, slices.Clone(s.Players), s.Match.Save(nil), 0}
 	if def.Clock {
 		k.Time = s.Now()
 	}
@@ -162,19 +161,18 @@ func resume(def game.Def, k *Saved) (*Sim, error) {
 		return nil, err
 	}
 	s.Setup.Saved = 0 // what follows is saved by def
-	s.Tick, s.lastID, s.Players = k.Tick, k.LastID, slices.Clone(k.Players)
-	s.seats = make([]seat, len(k.Players))
+	s.Tick = k.Tick
 	s.SetTime(cmp.Or(k.Time, DefaultTime))
-	for _, p := range k.Players {
-		s.numbers = max(s.numbers, p.Number)
-	}
-	if m, ok := hosting.Find[game.Migrator](s.Match); ok && savedBy(def, k) != 0 {
+	s.Players = slices.Clone(k.Players)
+	s.harness.Continue(k.LastID, 0)
+	h := s.edited()
+	if savedBy(def, k) != 0 {
 		change := game.Migration{From: k.Version, To: def.Version, Hz: cmp.Or(k.Setup.Hz, s.Setup.Hz)}
-		m.Migrate(&game.Tick{N: s.Tick, Rand: &s.rand, Players: s.Players, Host: s, Clock: s.gameClock()}, change)
+		if err := h.Migrate(change); err != nil {
+			return nil, err
+		}
 	}
-	if s.Ended || len(s.Kicked) > 0 {
-		return nil, errors.New("a migration must not end the round or kick a player; start a timer for that")
-	}
+	s.show()
 	s.Collect()
 	return s, nil
 }

@@ -55,7 +55,9 @@ func (a act) apply(s *Sim) {
 	case actRename:
 		s.Rename(a.player, string(a.data))
 	case actCommand:
-		s.Command(a.player, a.data)
+		if !s.harness.Yielded(a.player) { // else they play elsewhere
+			s.Command(a.player, a.data)
+		}
 	case actAdmin:
 		s.Admin(a.data)
 	case actInput:
@@ -65,7 +67,7 @@ func (a act) apply(s *Sim) {
 			s.Answer(a.call, a.data, a.err)
 		}
 	case actInvoke:
-		s.invocations = append(s.invocations, game.Invocation{Method: a.method, Argument: a.data})
+		s.harness.Invoke(a.method, a.data)
 	case actSettle:
 		if a.call < len(s.Transfers) {
 			s.Settle(a.call, a.err)
@@ -95,6 +97,7 @@ type driver struct {
 	acts   []act
 
 	services map[string]Service
+	noBots   bool
 }
 
 func newDriver(seed uint64, o Options) *driver {
@@ -168,7 +171,7 @@ func (d *driver) people(s *Sim) {
 		}
 	}
 	if seated < d.want && d.rand.Chance(1, 3) || len(s.Players) == 0 {
-		d.join(s, game.Player{Name: "player", ID: fmt.Sprint("player-", s.numbers+1), Bot: d.rand.Chance(1, 2), Team: uint32(d.rand.IntN(3))})
+		d.join(s, game.Player{Name: "player", ID: fmt.Sprint("player-", s.nextNumber()), Bot: d.rand.Chance(1, 2), Team: uint32(d.rand.IntN(3))})
 	} else if len(s.Players) < d.want+3 && d.rand.Chance(1, 200) {
 		d.join(s, game.Player{Name: "watcher", Spectator: true})
 	}
@@ -190,6 +193,7 @@ func (d *driver) people(s *Sim) {
 }
 
 func (d *driver) join(s *Sim, p game.Player) {
+	p.Bot = p.Bot && !d.noBots
 	d.do(s, act{kind: actJoin, join: p})
 	number := s.Players[len(s.Players)-1].Number
 	if s.Def.Brain != nil && !p.Spectator && d.rand.Chance(2, 3) {

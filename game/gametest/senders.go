@@ -11,7 +11,7 @@ const ruleSender = "sender"
 
 // noteSenderless follows a Step. Like a server, it logs each kind once.
 func (s *Sim) noteSenderless() {
-	for _, kind := range s.causes.Senderless {
+	for _, kind := range s.harness.Senderless() {
 		if !slices.Contains(s.senderless, kind) {
 			s.senderless = append(s.senderless, kind)
 			s.Log("grant " + kind + " names no sender: use SendFrom")

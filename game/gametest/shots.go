@@ -24,7 +24,7 @@ type shotSite struct {
 }
 
 func (s *shots) beginTick(sim *Sim, m inspect.Match) {
-	if sim.past == nil {
+	if !sim.Def.Remembers() {
 		return
 	}
 	s.began = map[uint32][2]float64{}

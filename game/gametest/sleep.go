@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/internal/calls"
 )
 
 // Emitted records a call of Tick.Emit.
@@ -14,19 +13,6 @@ type Emitted struct {
 	Tick uint32
 	Name string
 	Data []byte
-}
-
-// Emit implements game.Host. As on a server, an event beyond the limits is dropped, and Logged says why.
-func (s *Sim) Emit(name string, data []byte) {
-	first := len(s.Emitted)
-	for first > 0 && s.Emitted[first-1].Tick == s.Tick {
-		first--
-	}
-	if err := calls.AdmitEmit(name, data, len(s.Emitted)-first, calls.EmitLimit(&s.handed)); err != nil {
-		s.Log("game event not emitted", "err", err)
-		return
-	}
-	s.Emitted = append(s.Emitted, Emitted{s.Tick, name, slices.Clone(data)})
 }
 
 const (
@@ -66,7 +52,7 @@ func (s *Sim) checkAbsence() error {
 			defer s.Return(p.Number)
 		}
 	}
-	for s.Step(); len(s.events) > 0; {
+	for s.Step(); s.harness.HasKicked(); {
 		s.Step()
 	}
 	if len(s.Calls)+len(s.Transfers) > 0 || s.Ended { // such a match stays awake
@@ -102,12 +88,13 @@ func (s *Sim) checkAbsence() error {
 
 // effects is what a tick can change besides the game's state.
 type effects struct {
-	rand                             game.Rand
-	lastID                           uint32
-	messages, emitted, calls, events int
-	ended, locked                    bool
+	rand                              game.Rand
+	nextID                            uint32
+	messages, emitted, calls, players int
+	ended, locked                     bool
 }
 
 func (s *Sim) effects() effects {
-	return effects{s.rand, s.lastID, s.Messages, len(s.Emitted), s.called, len(s.events), s.Ended, s.Locked}
+	calls := len(s.Calls) + len(s.Transfers) + len(s.BoardWrites)
+	return effects{s.harness.Rand(), s.NextID(), s.Messages, len(s.Emitted), calls, len(s.Players), s.Ended, s.Locked}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finale"
-	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -55,11 +54,11 @@ func (c *Core) drain() {
 		c.stopped = stopped || !c.pending.AwaitsTransfers()
 		return
 	}
-	withheld := func(e game.Event) bool { return !hosting.AfterEnd(e) }
+	withheld := func(e game.Event) bool { return !finale.AfterEnd(e) }
 	c.cur.events = slices.DeleteFunc(slices.Concat(c.kept, c.cur.events), withheld) // a pause may have kept leaves
-	c.kept = slices.DeleteFunc(c.kept, hosting.AfterEnd)
+	c.kept = slices.DeleteFunc(c.kept, finale.AfterEnd)
 	c.cur.drained = true
-	if c.pending.HasAnswers() || slices.ContainsFunc(c.cur.events, hosting.ChangesSeats) {
+	if c.pending.HasAnswers() || slices.ContainsFunc(c.cur.events, finale.ChangesSeats) {
 		c.step()
 	}
 	c.stopped = !c.finale.EndTick(c.finaleFacts())

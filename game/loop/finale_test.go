@@ -3,7 +3,6 @@ package loop
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -196,46 +194,5 @@ func TestEndWaitsTenSecondsAtMost(t *testing.T) {
 				d.t.Errorf("answered %t: it ends after %v, and logs %s", answered, took, &d.log)
 			}
 		})
-	}
-}
-
-func TestSimEndsAsAServerDoes(t *testing.T) {
-	for delay, want := range map[int]string{0: "13 110", 299: "13 110", 300: "10 110"} {
-		s, err := gametest.New(duelDef(0), game.Setup{Hz: 30})
-		ok(t, err)
-		a, b := s.Join(game.Player{ID: "a"}), s.Join(game.Player{ID: "b"})
-		s.Saves = map[uint32][]byte{a: []byte(`{"Gold":10}`), b: []byte(`{"Gold":10}`)}
-		s.Command(a, []byte("buy"))
-		s.Command(b, []byte("finish"))
-		s.Run(1000)
-		m := structs.State[duel](s.Match)
-		played, scores := m.Played, s.Scores()
-		s.Leave(b)
-		for range delay {
-			s.Command(a, []byte("buy"))
-			s.Step()
-		}
-		s.Services = map[string]gametest.Service{"till": func([]byte) ([]byte, error) { return []byte("3"), nil }}
-		s.Run(1000)
-		s.Step()
-		_, err = s.Invoke("recipe", []byte("{}"))
-		got := strings.NewReplacer(`{"Gold":`, "", "}", "").Replace(fmt.Sprintf("%s %s", s.Saves[a], s.Saves[b]))
-		if got != want || m.Played != played || !slices.Equal(s.Scores(), scores) || string(s.Result) != `"won"` ||
-			s.Closing() || err == nil {
-			t.Errorf("after %d ticks: saves %s, scores %v, state %+v, %v", delay, got, s.Scores(), m, err)
-		}
-	}
-}
-
-func TestClusterStoresAPurchaseAfterTheEnd(t *testing.T) {
-	c := gametest.NewCluster(duelDef(0))
-	c.Services["till"] = func([]byte) ([]byte, error) { return []byte("3"), nil }
-	s, a, err := c.Enter(game.Destination{}, game.Player{ID: "a"})
-	ok(t, err)
-	s.Command(a, []byte("buy"))
-	s.Command(a, []byte("finish"))
-	c.Run(5)
-	if got := string(c.Saves[gametest.SaveKey{Name: "duel", Player: "a"}]); got != `{"Gold":3}` || s.Tick != 2 {
-		t.Errorf("the save is %s after tick %d", got, s.Tick)
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
-	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -43,7 +42,10 @@ func (c *Core) roundSeed(round uint32) uint64 {
 	if c.hasKey() && round > 1 && !c.head.World {
 		return c.keyed(round, 0, 0).Hi
 	}
-	return hosting.RoundSeed(c.head.Seed, round)
+	if round <= 1 {
+		return c.head.Seed
+	}
+	return game.NewRand(c.head.Seed + uint64(round)*0x9e3779b97f4a7c15).Uint64()
 }
 
 // seedRound gives the generator its state at the start of a round. The game knows seed, and may show it.

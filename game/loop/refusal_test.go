@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -51,15 +50,6 @@ func TestRefusalOutlastsItsRound(t *testing.T) {
 		}
 		if c.Round() != 2 || handled != [2]int{1, 1} {
 			t.Errorf("intermission %t: in round %d, the handlers have run %v times", intermission, c.Round(), handled)
-		}
-
-		handled = [2]int{}
-		s, err := gametest.New(def, game.Setup{})
-		ok(t, err)
-		s.Step()
-		ok(t, s.NextRound())
-		if s.Run(3); handled != [2]int{1, 1} {
-			t.Errorf("intermission %t: in a Sim, the handlers have run %v times", intermission, handled)
 		}
 	}
 }

@@ -120,7 +120,7 @@ func TestHandlerDecidesAfterAnErrorOfSetSaved(t *testing.T) {
 		for words, grants := range map[string]int{"set": 0, "overpay": 0, "overpay mail": 1, "overfill send": 1} {
 			inVault(t, handler+" "+words, func(t *testing.T, v *vaultRig) {
 				v.play(handler, words)
-				runs := structs.State[vault](v.sim.Match).Runs
+				runs := v.runs()
 				if i := v.Info(); runs != 1 || len(i.Pending.Calls) != grants || i.Waiting > 0 || !v.links[0].holds() {
 					t.Errorf("%d runs, %+v", runs, i)
 				}

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/structs"
@@ -155,16 +154,13 @@ func vaultRules() structs.Rules[vault] {
 	}
 }
 
-// vaultRig plays the vault on a server, whose recording must replay, and in a Sim. "a" is player 1, and "b" player 2.
+// vaultRig plays the vault on a server, whose recording must replay. "a" is player 1, and "b" player 2.
 type vaultRig struct {
 	*Match
 	t     *testing.T
-	sim   *gametest.Sim
 	links []*link
 	log   bytes.Buffer
 	told  []string // errors of the server's invocations
-
-	guesses bool // the server guesses senders, which a Sim never does
 }
 
 func inVault(t *testing.T, name string, run func(t *testing.T, v *vaultRig)) {
@@ -186,9 +182,6 @@ func inVaultAt(t *testing.T, name string, f journal.Format, rules structs.Rules[
 				c.Format = f
 				c.Game, c.Progress, c.Log = def, true, slog.New(slog.NewTextHandler(&v.log, nil))
 			})
-			var err error
-			v.sim, err = gametest.New(def, game.Setup{})
-			ok(t, err)
 			v.join("a", "")
 			v.join("b", "")
 			run(t, v)
@@ -201,22 +194,15 @@ func (v *vaultRig) join(id, save string) {
 	v.links = append(v.links, l)
 	a.Who.Lease, a.Who.Save = uint64(len(v.links)), save
 	ok(v.t, v.Attach(l, a))
-	if number := v.sim.Join(game.Player{ID: id}); save != "" {
-		v.sim.Saves[number] = []byte(save)
-	}
 	v.pass(3)
 }
 
-func (v *vaultRig) pass(ticks int) {
-	wait(ticks)
-	v.sim.Run(ticks)
-}
+func (v *vaultRig) pass(ticks int) { wait(ticks) }
 
 func (v *vaultRig) order(player uint32, handler, words string) {
 	l, data := v.links[player-1], fmt.Appendf(nil, `do#1 "%s:%s"`, handler, words)
 	l.seat.Command++
 	ok(v.t, v.Command(l, l.seat.Command, data))
-	v.sim.Command(player, data)
 }
 
 // play has a handler run a recipe for player 1.
@@ -228,25 +214,19 @@ func (v *vaultRig) play(handler, words string) {
 		v.resolve([]byte("true"), nil)
 	case "method":
 		reply, _ := v.Invoke("recipe", data)
-		_, err := v.sim.Invoke("recipe", data)
-		v.replied(reply, err)
+		v.replied(reply)
 	case "grant":
 		reply, _ := v.Grant(1, 1, game.Grant{Kind: "recipe", To: "a", Data: data})
-		v.replied(reply, v.sim.Give(1, "recipe", recipe{1, words}))
+		v.replied(reply)
 	case "join":
 		v.join("c", "")
 	case "leave":
 		ok(v.t, v.Leave(v.links[0]))
-		v.sim.Leave(1)
 	}
 	v.pass(3)
 }
 
-func (v *vaultRig) replied(reply <-chan Reply, inSim error) {
-	if v.told = append(v.told, fmt.Sprint((<-reply).Err)); !slices.Contains(v.told, fmt.Sprint(inSim)) {
-		v.t.Errorf("the server replies %q, and the Sim %v", v.told, inSim)
-	}
-}
+func (v *vaultRig) replied(reply <-chan Reply) { v.told = append(v.told, fmt.Sprint((<-reply).Err)) }
 
 // storeRefusal returns the error with which the store refuses a grant.
 func storeRefusal(text string) error {
@@ -256,7 +236,6 @@ func storeRefusal(text string) error {
 // resolve answers the oldest call.
 func (v *vaultRig) resolve(reply []byte, err error) {
 	ok(v.t, v.Resolve(v.Info().Pending.Calls[0].Number, reply, err))
-	v.sim.Answer(0, reply, err)
 	v.pass(3)
 }
 
@@ -264,28 +243,20 @@ func (v *vaultRig) resolve(reply []byte, err error) {
 func (v *vaultRig) want(runs, gold int32, grants ...string) {
 	v.t.Helper()
 	v.pass(31)
-	check := func(host string, w game.Match, save string, calls []game.Call) {
-		v.t.Helper()
-		var sent []string
-		for _, c := range calls {
-			g, _ := c.Grant()
-			sent = append(sent, g.From+">"+g.To)
-		}
-		got := structs.State[vault](w).Runs
-		if got != runs || !strings.HasPrefix(save, fmt.Sprintf(`{"Gold":%d,`, gold)) || !slices.Equal(sent, grants) {
-			v.t.Errorf("%s: %d runs, save %.20s, grants %q; want %d, %d, %q", host, got, save, sent, runs, gold, grants)
-		}
-	}
-	var onServer, inSim []game.Call
 	pending := v.Info().Pending
+	var sent []string
 	for _, c := range pending.Calls {
-		onServer = append(onServer, c.Call)
+		g, _ := c.Grant()
+		sent = append(sent, g.From+">"+g.To)
 	}
-	for _, c := range v.sim.Calls {
-		inSim = append(inSim, c.Call)
+	got, save := v.runs(), pending.Saves[0].Data
+	if got != runs || !strings.HasPrefix(save, fmt.Sprintf(`{"Gold":%d,`, gold)) || !slices.Equal(sent, grants) {
+		v.t.Errorf("%d runs, save %.20s, grants %q; want %d, %d, %q", got, save, sent, runs, gold, grants)
 	}
-	ok(v.t, v.Look(func(_ uint32, w game.Match) { check("server", w, pending.Saves[0].Data, onServer) }))
-	if !v.guesses {
-		check("Sim", v.sim.Match, string(v.sim.Saves[1]), inSim)
-	}
+}
+
+// runs returns how many recipes have run.
+func (v *vaultRig) runs() (n int32) {
+	ok(v.t, v.Look(func(_ uint32, w game.Match) { n = structs.State[vault](w).Runs }))
+	return n
 }

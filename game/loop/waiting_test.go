@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/pending"
@@ -20,7 +19,6 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 	for _, handler := range vaultHandlers {
 		refunded := func(words string) func(*testing.T, *vaultRig) {
 			return func(_ *testing.T, v *vaultRig) {
-				v.guesses = words != "take named"
 				v.order(2, "command", "take")
 				v.play(handler, words)
 				v.want(2, 95, "a>friend")
@@ -57,18 +55,6 @@ func TestRefusedGiftReturnsToItsPayer(t *testing.T) {
 		v.resolve(nil, game.ErrCallUnknown)
 		v.want(1, 95)
 	})
-}
-
-func TestGrantsBeyondTheLimitAreSentLater(t *testing.T) {
-	s, err := gametest.New(vaultRules().Game(), game.Setup{})
-	ok(t, err)
-	s.Command(s.Join(game.Player{ID: "a"}), []byte(`do "timer:flood"`))
-	s.Run(5)
-	sent := 0
-	s.Services = map[string]gametest.Service{game.GrantService: func([]byte) ([]byte, error) { sent++; return nil, nil }}
-	if s.Run(5); sent != game.MaxPendingWrites+10 {
-		t.Errorf("%d grants are sent", sent)
-	}
 }
 
 // withTimer returns a vault whose first timer is due in the next tick.
@@ -130,34 +116,6 @@ func TestEarlierRecordsKeepTheirResults(t *testing.T) {
 	ok(t, panicked.Apply(&journal.Record{Tick: 2, Hash: 1, Events: skip}))
 	if c.Waiting()+len(c.Calls())+panicked.Waiting() > 0 {
 		t.Error("something is kept")
-	}
-}
-
-func TestHandlersAreOptional(t *testing.T) {
-	type tick = structs.Tick
-	c := gametest.NewCluster(structs.Rules[vault]{
-		Def: game.Def{Name: "bare", Version: 1, Named: func(string) ([]byte, error) { return nil, nil }},
-		Commands: []structs.Handler[vault]{
-			structs.Await("buy", till, func(*vault, *tick, uint32, struct{}) (uint32, error) { return 1, nil }),
-			structs.Command("go", func(_ *vault, t *tick, player uint32, to string) error {
-				coach.Send(t, game.Destination{Name: to}, struct{}{}, player)
-				return nil
-			}),
-		},
-	}.Game())
-	home, ada, err := c.Enter(game.Destination{Name: "home"}, game.Player{ID: "ada"})
-	ok(t, err)
-	home.Services = map[string]gametest.Service{"till": func([]byte) ([]byte, error) { return []byte("7"), nil }}
-	for command, want := range map[string]string{"buy#1": `"value":7`, `go "home"`: calls.RefusedSelf} {
-		home.Command(ada, []byte(command))
-		if c.Run(2); len(home.Sent) != 1 || !strings.Contains(string(home.Sent[0].Data), want) {
-			t.Errorf("%s: %s", command, home.Sent)
-		}
-	}
-	home.Command(ada, []byte(`go "far"`))
-	c.Run(3)
-	if far, _ := c.Where("ada"); far == nil || far == home || len(far.Logged) > 0 {
-		t.Errorf("ada has not arrived cleanly: %q", home.Logged)
 	}
 }
 

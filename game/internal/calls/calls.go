@@ -1,4 +1,4 @@
-// Package calls has the limits and errors of game.Tick.Call, which the match loop and package gametest share.
+// Package calls has the limits and errors of game.Tick.Call.
 package calls
 
 import (

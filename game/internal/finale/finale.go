@@ -112,9 +112,31 @@ func (s *State) obey(o Order) {
 
 // delaysEnd reports whether a match that has ended still waits.
 func (s *State) delaysEnd(f Facts) bool {
-	return !s.ordered && f.Pending.AwaitsTransfers() ||
-		s.left > 0 && slices.ContainsFunc(f.Pending.Calls(), toService) && hosting.TakesFinalAnswers(f.Def, f.Game)
+	return !s.ordered && f.Pending.AwaitsTransfers() || s.AwaitsServices(f)
 }
+
+// AwaitsServices reports whether a match that has ended still waits for an answer of its own services.
+func (s *State) AwaitsServices(f Facts) bool {
+	return s.left > 0 && slices.ContainsFunc(f.Pending.Calls(), toService) && takesAnswers(f.Def, f.Game)
+}
+
+// Overrun is for a test that steps a match after its end: that is Closing, but not On.
+func (s *State) Overrun() { *s = State{closing: true} }
+
+// takesAnswers reports whether a match that has ended may be stepped for the answers of its services. Any other
+// game on rows need not look at game.Tick.Intermission, so it would play on, and could hand out its prizes again.
+func takesAnswers(def *game.Def, m game.Match) bool {
+	_, awaits := hosting.Find[game.Awaiter](m)
+	return awaits || def.Intermission
+}
+
+// AfterEnd reports whether a match that has ended gets an event: those that keep its list of players right.
+func AfterEnd(e game.Event) bool {
+	return e.Kind != game.EventCommand && e.Kind != game.EventAdmin && e.Kind != game.EventRename
+}
+
+// ChangesSeats reports whether an event is a reason to step such a match.
+func ChangesSeats(e game.Event) bool { return e.Kind == game.EventJoin || e.Kind == game.EventLeave }
 
 // toService reports whether a call is to one of the game's own services.
 func toService(c pending.Call) bool {

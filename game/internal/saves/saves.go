@@ -151,6 +151,13 @@ func (s *State) Of(t *Tick, number uint32) string {
 	return ""
 }
 
+// Edit lets a test change the marked saves of the seated and parting players, between ticks.
+func (s *State) Edit(f func(number uint32, save *string)) {
+	for p := range s.all {
+		f(p.number, &p.save)
+	}
+}
+
 // Save applies a game.Tick.Save.
 func (s *State) Save(t *Tick, number uint32, data []byte) {
 	p := s.presentOrLeaving(t, number)

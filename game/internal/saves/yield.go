@@ -65,6 +65,16 @@ func (s *State) HasYielded(number uint32) bool {
 	return p != nil && p.hold == yielded
 }
 
+// MayChange reports whether a seated or parting player with an id has a lease, and has not given their save up.
+func (s *State) MayChange(id string) bool {
+	for p := range s.all {
+		if p.id == id && p.lease != 0 && p.hold != yielded {
+			return true
+		}
+	}
+	return false
+}
+
 // PartingWith returns the parting players who still hold the save of a lease.
 func (s *State) PartingWith(lease uint64) (numbers []uint32) {
 	for i := range s.parting {

@@ -122,13 +122,3 @@ func Problem(w http.ResponseWriter, status int, detail string) {
 
 // JSON answers a request with a value.
 func JSON(w http.ResponseWriter, status int, v any) { httpapi.JSON(w, status, v) }
-
-// Read decodes a request's JSON body of at most limit bytes into v, which keeps its values where the body says nothing. An
-// empty body is fine if optional. It answers the request and reports false if the body cannot be used.
-func Read(w http.ResponseWriter, r *http.Request, limit int64, optional bool, v any) bool {
-	body, err := httpapi.ReadBody(w, r, limit)
-	if err == nil && (len(body) > 0 || !optional) {
-		err = httpapi.Decode(r, body, v)
-	}
-	return !Fail(w, err)
-}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"strings"
@@ -47,7 +46,7 @@ func open(def game.Def, host js.Value) {
 		cfg.Stored[stored.Index(i).Index(0).String()] = BytesFromJS(stored.Index(i).Index(1))
 	}
 	var m *Match
-	err := decode(host.Get("options"), &cfg.Options)
+	err := decode(host.Get("options").String(), &cfg.Options)
 	if err == nil {
 		m, err = Open(cfg)
 	}
@@ -56,19 +55,6 @@ func open(def game.Def, host js.Value) {
 		return
 	}
 	host.Call("opened", expose(m))
-}
-
-// decode refuses an option that a local match does not have, by its name.
-func decode(text js.Value, options any) error {
-	d := json.NewDecoder(strings.NewReader(text.String()))
-	d.DisallowUnknownFields()
-	err := d.Decode(options)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return fmt.Errorf("the option %s cannot be this %s", strings.ToLower(wrong.Field), wrong.Value)
-	} else if err != nil {
-		return errors.New(strings.Replace(err.Error(), "json: unknown field", "a local match has no option", 1))
-	}
-	return nil
 }
 
 func call(ctx context.Context, host js.Value, service string, request []byte) (reply []byte, err error) {
@@ -107,7 +93,7 @@ func expose(m *Match) map[string]any {
 	method("enter", func(args []js.Value) any {
 		var p Player
 		var token string
-		err := decode(args[0], &p)
+		err := decode(args[0].String(), &p)
 		if err == nil {
 			token, err = m.Enter(p)
 		}

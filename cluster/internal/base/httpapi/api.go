@@ -11,7 +11,7 @@ import (
 // Config describes an API.
 type Config struct {
 	// Lenient accepts what released clients of the player API may send. Unknown and empty query parameters are ignored,
-	// and the first of repeated ones counts. Bodies are decoded as by [Decode], so their tags are only documentation.
+	// and the first of repeated ones counts. In bodies, names match in any case, and tags are only documentation.
 	Lenient bool
 
 	AnyJSON        reflect.Type // stands for any JSON value, as json.RawMessage does; may be nil

@@ -32,11 +32,7 @@ func (op *Operation) Bind(in any, r *http.Request, pathValue func(name string) s
 	if !op.HasBody() || len(body) == 0 && op.optional {
 		return nil
 	}
-	field := v.Field(op.body).Addr().Interface()
-	if op.lenient {
-		return Decode(r, body, field)
-	}
-	return op.bindBody(r, body, field)
+	return op.bindBody(r, body, v.Field(op.body).Addr().Interface())
 }
 
 func (op *Operation) bindParams(v reflect.Value, r *http.Request, pathValue func(string) string) error {
@@ -130,5 +126,5 @@ func (x *param) one(f reflect.Value, given, at string) error {
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal([]byte(given), f.Addr().Interface())
+	return decode([]byte(given), f.Addr().Interface())
 }

@@ -32,7 +32,9 @@ func TestBind(t *testing.T) {
 		{"limit=07&limit=8", ``, refused, outcome{0, 7, 0}},
 		{"cache=1", ``, refused, outcome{0, 20, 0}},
 		{"a=%zz&limit=3", ``, refused, outcome{0, 3, 0}},
-		{"", `{"seats":1,"seats":2}`, refused, outcome{0, 20, 2}},
+		{"", `{"seats":1,"seats":2}`, refused, refused},
+		{"", `{"seats":1,"Seats":2}`, refused, refused},
+		{"", `{"settings":{"a":1,"a":2}}`, refused, refused},
 		{"", `{"Seats":3}`, refused, outcome{0, 20, 3}},
 		{"limit=5", `{"seats":null}`, outcome{0, 5, 0}, outcome{0, 5, 0}},
 	} {

@@ -1,15 +1,11 @@
 package httpapi
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"mime"
 	"net/http"
-	"reflect"
 	"strings"
 
 	"github.com/overtime-server/overtime/game/textfile"
@@ -56,50 +52,25 @@ func isJSON(r *http.Request) bool {
 	return err == nil && kind == "application/json"
 }
 
-func invalidBody(err error) error {
-	return Invalid("invalid request body: %s", strings.TrimPrefix(err.Error(), "json: "))
-}
+func invalidBody(err error) error { return Invalid("invalid request body: %v", err) }
 
-// Decode decodes a body into v by the rules of encoding/json: names match in any case, and the last duplicate counts.
-// Unknown fields are refused. Errors are a *Problem.
-func Decode(r *http.Request, body []byte, v any) error {
-	if !isJSON(r) {
-		return ErrMediaType
-	}
-	body, err := UTF8(r, body)
-	if err != nil {
-		return err
-	}
-	d := json.NewDecoder(bytes.NewReader(wholeNumbers(body, reflect.TypeOf(v))))
-	d.DisallowUnknownFields()
-	err = d.Decode(v)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return Invalid("invalid request body: %s must not be of type %s", cmp.Or(wrong.Field, "it"), wrong.Value)
-	}
-	if err != nil {
-		return invalidBody(err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return invalidBody(errors.New("more than one JSON value"))
-	}
-	return nil
-}
-
-// bindBody checks a body in UTF-8 against its schema, and decodes it into v.
-func (op *Operation) bindBody(r *http.Request, body []byte, v any) error {
+// bindBody decodes a body into v. Unless the API is lenient, the body must be in UTF-8, and is first checked against
+// its schema.
+func (op *Operation) bindBody(r *http.Request, body []byte, v any) (err error) {
 	switch {
 	case !isJSON(r):
 		return ErrMediaType
 	case len(body) == 0:
 		return Invalid("the request body is missing")
-	}
-	err := op.schema.checkJSON(body)
-	if err != nil {
-		body = wholeNumbers(body, reflect.TypeOf(v))
+	case op.lenient:
+		if body, err = UTF8(r, body); err != nil {
+			return err
+		}
+	default:
 		err = op.schema.checkJSON(body)
 	}
 	if err == nil {
-		err = json.Unmarshal(body, v)
+		err = decode(body, v)
 	}
 	if err != nil {
 		return invalidBody(err)

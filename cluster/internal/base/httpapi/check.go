@@ -1,11 +1,9 @@
 package httpapi
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"reflect"
 	"slices"
@@ -13,80 +11,6 @@ import (
 	"strings"
 	"unicode/utf8"
 )
-
-const (
-	maxDepth  = 64 // of nested values in a body
-	maxDigits = 40 // characters of a number
-)
-
-// parse reads one JSON value as maps, slices, strings, json.Numbers, bools and nil. It refuses what two readers may understand differently:
-// names that are there twice, and anything after the value.
-func parse(body []byte) (any, error) {
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.UseNumber()
-	v, err := parseValue(d, 0)
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, errors.New("unexpected end of JSON")
-	}
-	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
-		return nil, fmt.Errorf("not valid JSON after byte %d: %w", d.InputOffset(), err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return nil, errors.New("more than one JSON value")
-	}
-	return v, nil
-}
-
-func parseValue(d *json.Decoder, depth int) (any, error) {
-	if depth > maxDepth {
-		return nil, fmt.Errorf("JSON is nested more than %d levels deep", maxDepth)
-	}
-	t, err := d.Token()
-	if err != nil {
-		return nil, err
-	}
-	switch t {
-	case json.Delim('{'):
-		return parseObject(d, depth)
-	case json.Delim('['):
-		list := []any{}
-		for d.More() {
-			v, err := parseValue(d, depth+1)
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, v)
-		}
-		_, err = d.Token()
-		return list, err
-	}
-	return t, nil
-}
-
-func parseObject(d *json.Decoder, depth int) (any, error) {
-	o := map[string]any{}
-	for d.More() {
-		name, err := d.Token()
-		if err != nil {
-			return nil, err
-		}
-		key, ok := name.(string)
-		if !ok {
-			return nil, errors.New("an object key is not a string")
-		}
-		if _, twice := o[key]; twice {
-			return nil, fmt.Errorf("duplicate key %.40q", key)
-		}
-		if o[key], err = parseValue(d, depth+1); err != nil {
-			return nil, err
-		}
-	}
-	_, err := d.Token()
-	return o, err
-}
 
 // Check checks JSON against the schema of T as a request body.
 func Check[T any](body []byte) error {
@@ -145,7 +69,7 @@ func typeOf(v any) string {
 	case string:
 		return "string"
 	case json.Number:
-		if strings.ContainsAny(string(v), ".eE") {
+		if strings.ContainsAny(whole(string(v)), ".eE") {
 			return "number"
 		}
 		return "integer"

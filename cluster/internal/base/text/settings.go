@@ -4,12 +4,20 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strings"
 )
+
+// settingsRules are those of encoding/json, but refuse unknown and duplicate keys. The names of settings match in any
+// case; those of queues, providers and people differ by it.
+var settingsRules = jsonv2.JoinOptions(json.DefaultOptionsV1(), json.ReportErrorsWithLegacySemantics(false),
+	jsontext.AllowDuplicateNames(false), jsonv2.RejectUnknownMembers(true))
 
 // DecodeSettings decodes the JSON of a file with settings strictly, with errors in the file's terms.
 func DecodeSettings(b []byte, v any) error {
@@ -17,62 +25,28 @@ func DecodeSettings(b []byte, v any) error {
 		line := 1 + bytes.Count(b[:min(int(offset), len(b))], []byte("\n"))
 		return fmt.Errorf("line %d: %s", line, fmt.Sprintf(format, args...))
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	err := d.Decode(v)
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return at(syntax.Offset, "%v", err)
-	}
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+	err := jsonv2.Unmarshal(b, v, settingsRules)
+	syntax, _ := errors.AsType[*jsontext.SyntacticError](err)
+	wrong, _ := errors.AsType[*jsonv2.SemanticError](err)
+	switch {
+	case len(bytes.TrimSpace(b)) == 0:
+		return errors.New("the file is empty: write {} for no settings")
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return at(int64(len(b)), "unexpected end of file")
+	case errors.Is(err, jsontext.ErrDuplicateName):
+		return at(syntax.ByteOffset, "duplicate key %.64q", syntax.JSONPointer.LastToken())
+	case errors.Is(err, jsonv2.ErrUnknownName):
+		return at(wrong.ByteOffset, "unknown field %.64q", wrong.JSONPointer.LastToken())
+	case syntax != nil:
+		return at(syntax.ByteOffset, "%v", syntax.Err)
+	case wrong != nil:
+		path := strings.Join(slices.Collect(wrong.JSONPointer.Tokens()), ".")
 		want := map[reflect.Kind]string{
 			reflect.Bool: "true or false", reflect.String: "a string", reflect.Uint32: "a whole number below 2^32",
-		}[wrong.Type.Kind()]
-		return at(wrong.Offset, "%s must be %s", cmp.Or(wrong.Field, "the file"), cmp.Or(want, "an object"))
+		}[wrong.GoType.Kind()]
+		return at(wrong.ByteOffset, "%s must be %s", cmp.Or(path, "the file"), cmp.Or(want, "an object"))
 	}
-	switch {
-	case err == io.EOF:
-		return errors.New("the file is empty: write {} for no settings")
-	case err == io.ErrUnexpectedEOF:
-		return at(int64(len(b)), "unexpected end of file")
-	case err != nil:
-		return errors.New(strings.TrimPrefix(err.Error(), "json: "))
-	case len(bytes.TrimSpace(b[d.InputOffset():])) > 0:
-		return errors.New("more than one JSON value")
-	}
-	d = json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber() // or a huge number is an error
-	if key, found := duplicateKey(d, 0); found {
-		return at(d.InputOffset(), "duplicate key %.64q", key)
-	}
-	return nil
-}
-
-// duplicateKey reads a value of valid JSON, and stops after a key that an object has twice. The names of queues,
-// providers and people, at depth 1, differ by case; those of settings do not.
-func duplicateKey(d *json.Decoder, depth int) (key string, found bool) {
-	open, _ := d.Token()
-	if open != json.Delim('{') && open != json.Delim('[') {
-		return "", false
-	}
-	for seen := map[string]bool{}; d.More(); {
-		if open == json.Delim('{') {
-			name, _ := d.Token()
-			key, _ = name.(string)
-			same := key
-			if depth != 1 {
-				same = strings.ToUpper(key)
-			}
-			if seen[same] {
-				return key, true
-			}
-			seen[same] = true
-		}
-		if key, found = duplicateKey(d, depth+1); found {
-			return key, true
-		}
-	}
-	_, _ = d.Token() // the closing bracket
-	return "", false
+	return err
 }
 
 // Strings decodes a setting that is a string or a list of strings. A missing one is the empty string.

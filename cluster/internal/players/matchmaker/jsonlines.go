@@ -3,19 +3,18 @@ package matchmaker
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 )
 
-// node is a value of a JSON file with the line on which it begins.
+// node is a value of a valid JSON file with the line on which it begins.
 type node struct {
-	line    int
-	value   any // string, json.Number, bool or nil; for lists and objects, unused
-	list    []node
-	members []memberNode
-	kind    byte   // '[', '{' or 0
-	raw     []byte // its part of the file
+	line int
+	raw  jsontext.Value // its part of the file
 }
 
 // compact returns the value as JSON without white space.
@@ -45,110 +44,60 @@ func (e *LineError) Error() string {
 	return fmt.Sprintf("line %d: %s: %s", e.Line, e.Path, e.Text)
 }
 
-// maxDepth of nested values.
-const maxDepth = 16
+// anyText reads a string that is no valid UTF-8 as encoding/json does.
+var anyText = jsontext.AllowInvalidUTF8(true)
 
-type jsonReader struct {
-	src []byte
-	dec *json.Decoder
-	at  int // a place that line has counted to
-	n   int // line of it
-}
+func newlines(b []byte) int { return bytes.Count(b, []byte{'\n'}) }
 
 // readJSON reads one value and nothing after it. A key that an object holds twice is an error.
 func readJSON(src []byte) (node, error) {
-	r := &jsonReader{src: src, dec: json.NewDecoder(bytes.NewReader(src)), n: 1}
-	r.dec.UseNumber()
-	root, err := r.value(0)
-	if err == nil {
-		line := r.line()
-		if _, err = r.dec.Token(); err == nil {
-			return node{}, &LineError{Line: line, Text: "unexpected data after the JSON value"}
-		} else if err == io.EOF {
-			return root, nil
-		}
+	var raw jsontext.Value
+	err := jsonv2.Unmarshal(src, &raw, anyText)
+	syntax, broken := errors.AsType[*jsontext.SyntacticError](err)
+	switch {
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return node{}, &LineError{Line: 1 + newlines(src), Text: "unexpected end of file"}
+	case !broken:
+		return node{line: 1 + newlines(src[:bytes.Index(src, raw)]), raw: raw}, err
 	}
-	var known *LineError
-	if errors.As(err, &known) {
-		return node{}, err
+	line := 1 + newlines(src[:syntax.ByteOffset])
+	if errors.Is(err, jsontext.ErrDuplicateName) {
+		return node{}, &LineError{Line: line, Path: syntax.JSONPointer.LastToken(), Text: "duplicate key"}
 	}
-	// Token may report a truncated file as a syntax error. Decode does not.
-	if whole := json.NewDecoder(bytes.NewReader(src)).Decode(new(json.RawMessage)); whole == io.ErrUnexpectedEOF {
-		err = whole
-	}
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
-		return node{}, &LineError{Line: 1 + bytes.Count(src[:min(max(int(syntax.Offset)-1, 0), len(src))], []byte{'\n'}), Text: syntax.Error()}
-	}
-	if err == io.EOF || errors.Is(err, io.ErrUnexpectedEOF) {
-		return node{}, &LineError{Line: 1 + bytes.Count(src, []byte{'\n'}), Text: "unexpected end of file"}
-	}
-	return node{}, &LineError{Line: r.line(), Text: err.Error()}
+	return node{}, &LineError{Line: line, Text: syntax.Err.Error()}
 }
 
-// line returns the line of the next token.
-func (r *jsonReader) line() int {
-	at := int(r.dec.InputOffset())
-	for at < len(r.src) && bytes.IndexByte([]byte(" \t\r\n,:"), r.src[at]) >= 0 {
-		at++
+// children returns the elements of a list, or the keys and values of an object in turn.
+func (n node) children() (list []node) {
+	d := jsontext.NewDecoder(bytes.NewBuffer(n.raw), anyText)
+	_, _ = d.ReadToken() // the opening bracket
+	line, counted := n.line, 0
+	for {
+		raw, err := d.ReadValue()
+		if err != nil { // at the closing bracket
+			return list
+		}
+		start := int(d.InputOffset()) - len(raw)
+		line += newlines(n.raw[counted:start])
+		counted = start
+		list = append(list, node{line, n.raw[start : start+len(raw)]})
 	}
-	r.n += bytes.Count(r.src[r.at:at], []byte{'\n'})
-	r.at = at
-	return r.n
 }
 
-func (r *jsonReader) value(depth int) (node, error) {
-	n := node{line: r.line()}
-	start := r.at
-	if depth > maxDepth {
-		return n, &LineError{Line: n.line, Text: "nested too deeply"}
+// members returns none for anything but an object.
+func (n node) members() (list []memberNode) {
+	if n.raw.Kind() != jsontext.KindBeginObject {
+		return nil
 	}
-	tok, err := r.dec.Token()
-	if err != nil {
-		return n, err
+	for pair := range slices.Chunk(n.children(), 2) {
+		key, _ := scalar[string](pair[0])
+		list = append(list, memberNode{key: key, line: pair[0].line, node: pair[1]})
 	}
-	switch tok {
-	case json.Delim('['):
-		n.kind = '['
-		for r.dec.More() {
-			v, err := r.value(depth + 1)
-			if err != nil {
-				return n, err
-			}
-			n.list = append(n.list, v)
-		}
-	case json.Delim('{'):
-		n.kind = '{'
-		if err := r.object(&n, depth); err != nil {
-			return n, err
-		}
-	default:
-		n.value, n.raw = tok, r.src[start:r.dec.InputOffset()]
-		return n, nil
-	}
-	_, err = r.dec.Token() // the end of it
-	n.raw = r.src[start:max(start, int(r.dec.InputOffset()))]
-	return n, err
+	return list
 }
 
-func (r *jsonReader) object(n *node, depth int) error {
-	seen := make(map[string]bool)
-	for r.dec.More() {
-		line := r.line()
-		tok, err := r.dec.Token()
-		if err != nil {
-			return err
-		}
-		key, _ := tok.(string)
-		if seen[key] {
-			return &LineError{Line: line, Path: key, Text: "duplicate key"}
-		}
-		seen[key] = true
-		v, err := r.value(depth + 1)
-		if err != nil {
-			return err
-		}
-		n.members = append(n.members, memberNode{key: key, line: line, node: v})
-	}
-	return nil
+// scalar returns a value, if it has that type.
+func scalar[T string | bool | float64](n node) (v T, ok bool) {
+	ok = n.raw.Kind() != jsontext.KindNull && jsonv2.Unmarshal(n.raw, &v, anyText) == nil
+	return v, ok
 }

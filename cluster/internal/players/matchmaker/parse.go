@@ -2,10 +2,11 @@ package matchmaker
 
 import (
 	"cmp"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 )
@@ -74,10 +75,10 @@ func (p *rulesParser) fail(line int, path, format string, args ...any) {
 }
 
 func (p *rulesParser) members(path string, n node) []memberNode {
-	if n.kind != '{' {
+	if n.raw.Kind() != jsontext.KindBeginObject {
 		p.fail(n.line, path, "must be an object")
 	}
-	return n.members
+	return n.members()
 }
 
 // object hands each member to the field of its key.
@@ -176,23 +177,21 @@ func (p *rulesParser) validate(path string, m memberNode, q QueueRules) {
 func (m memberNode) find(field string) int {
 	line, n := m.line, m.node
 	for part := range strings.SplitSeq(field, ".") {
-		i := 0
-		for i < len(n.members) && n.members[i].key != part {
-			i++
-		}
-		if i == len(n.members) {
+		members := n.members()
+		i := slices.IndexFunc(members, func(m memberNode) bool { return m.key == part })
+		if i < 0 {
 			break
 		}
-		line, n = n.members[i].line, n.members[i].node
+		line, n = members[i].line, members[i].node
 	}
 	return line
 }
 
 func (p *rulesParser) window(path string, n node) Window {
-	if n.value == "any" {
+	if text, _ := scalar[string](n); text == "any" {
 		return Window{Any: true}
 	}
-	if n.kind != '{' {
+	if n.raw.Kind() != jsontext.KindBeginObject {
 		p.fail(n.line, path, `must be an object or "any"`)
 		return Window{}
 	}
@@ -220,17 +219,17 @@ func (p *rulesParser) window(path string, n node) Window {
 }
 
 func each(p *rulesParser, path string, n node, f func(string, node)) {
-	if n.kind != '[' {
+	if n.raw.Kind() != jsontext.KindBeginArray {
 		p.fail(n.line, path, "must be a list")
 		return
 	}
-	for i, v := range n.list {
+	for i, v := range n.children() {
 		f(fmt.Sprintf("%s[%d]", path, i), v)
 	}
 }
 
 func (p *rulesParser) text(path string, n node) string {
-	s, ok := n.value.(string)
+	s, ok := scalar[string](n)
 	if !ok {
 		p.fail(n.line, path, "must be a string")
 	}
@@ -238,7 +237,7 @@ func (p *rulesParser) text(path string, n node) string {
 }
 
 func (p *rulesParser) truth(path string, n node) bool {
-	b, ok := n.value.(bool)
+	b, ok := scalar[bool](n)
 	if !ok {
 		p.fail(n.line, path, "must be true or false")
 	}
@@ -246,18 +245,16 @@ func (p *rulesParser) truth(path string, n node) bool {
 }
 
 func (p *rulesParser) number(path string, n node) float64 {
-	v, ok := n.value.(json.Number)
-	f, err := v.Float64()
-	if !ok || err != nil {
+	f, ok := scalar[float64](n)
+	if !ok {
 		p.fail(n.line, path, "must be a number")
 	}
 	return f
 }
 
 func (p *rulesParser) whole(path string, n node) int {
-	v, ok := n.value.(json.Number)
-	i, err := v.Float64() // 4.0 is as whole as 4
-	if !ok || err != nil || i != math.Trunc(i) || math.Abs(i) >= 1<<31 {
+	i, ok := scalar[float64](n) // 4.0 is as whole as 4
+	if !ok || i != math.Trunc(i) || math.Abs(i) >= 1<<31 {
 		p.fail(n.line, path, "must be an integer")
 		return 0
 	}
@@ -265,7 +262,7 @@ func (p *rulesParser) whole(path string, n node) int {
 }
 
 func (p *rulesParser) duration(path string, n node) time.Duration {
-	s, _ := n.value.(string)
+	s, _ := scalar[string](n)
 	d, err := time.ParseDuration(s)
 	if err != nil {
 		p.fail(n.line, path, `must be a duration such as "30s" or "2m"`)

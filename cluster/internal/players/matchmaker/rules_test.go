@@ -59,6 +59,9 @@ func TestParseRulesNamesLines(t *testing.T) {
 		{`"any"`, `"all"`, `line 10: queues.*.skill: must be an object or "any"`},
 		{`[1, 4]`, `[1, 0]`, "line 10: queues.*.layout: has a team of 0, must be 1 to 2000"},
 		{`[1, 4]`, `[1, 4`, "line 10:"},
+		{`false`, `null`, "line 8: queues.ranked.backfill: must be true or false"},
+		{`"us"]`, "\n\n7]", "line 9: queues.ranked.regions[1]: must be a string"},
+		{"  }\n}", "  }\n}\n{}", "line 13: invalid character '{' after top-level value"},
 		{"  }\n}", "  }", "line 11: unexpected end of file"},
 	} {
 		_, err := ParseRules([]byte(strings.Replace(goodRules, c.old, c.new, 1)))

@@ -1,7 +1,9 @@
 package playerapi_test
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -18,20 +20,23 @@ func TestReportWithoutAStore(t *testing.T) {
 		n := start(t, cluster.Config{Games: []game.Def{visitsGame()}})
 		ada, bob, play := n.player("Ada"), n.player("Bob"), connect(t)
 		first, second := play(ada.Quickplay(t.Context(), "")), play(bob.Quickplay(t.Context(), ""))
-		wantBad := func(fields, detail string) {
+		wantBad := func(name, value, detail string) {
 			t.Helper()
-			body := `{"match_id":"` + first.Match + `","player_number":2,"reason":"x",` + fields + `}`
+			fields := map[string]string{"match_id": `"` + first.Match + `"`, "player_number": "2", "reason": `"x"`}
+			fields[name] = value
+			body := fmt.Sprintf(`{"match_id":%s,"player_number":%s,"reason":%s,"text":%s}`,
+				fields["match_id"], fields["player_number"], fields["reason"], cmp.Or(fields["text"], `""`))
 			status, answer := do(t, "POST", n.url+"/v1/reports", body, "Authorization", "Bearer "+ada.Token)
 			if status != http.StatusBadRequest || !strings.Contains(answer, detail) {
-				t.Errorf("%.40q: %d %s", fields, status, answer)
+				t.Errorf("%s %.40q: %d %s", name, value, status, answer)
 			}
 		}
-		wantBad(`"text":"`+"\xff"+`"`, "UTF-8")
-		wantBad(`"text":"`+strings.Repeat("é", 501)+`"`, "the maximum is 500")
-		wantBad(`"reason":"a\nb"`, "reason must be")
-		wantBad(`"match_id":"a\u0000"`, "match_id must be")
-		wantBad(`"player_number":0`, "player_number must be")
-		wantBad(`"player_number":1`, "yourself")
+		wantBad("text", `"`+"\xff"+`"`, "UTF-8")
+		wantBad("text", `"`+strings.Repeat("é", 501)+`"`, "the maximum is 500")
+		wantBad("reason", `"a\nb"`, "reason must be")
+		wantBad("match_id", `"a\u0000"`, "match_id must be")
+		wantBad("player_number", `0`, "player_number must be")
+		wantBad("player_number", `1`, "yourself")
 		if status, _ := do(t, "POST", n.url+"/v1/reports", "{}"); status != http.StatusUnauthorized {
 			t.Errorf("without a token: %d", status)
 		}

@@ -61,7 +61,7 @@ func TestCreateMatchRefuses(t *testing.T) {
 		{`{"labels":{"x":"` + strings.Repeat("y", 257) + `"}}`, 400, "label", nil},
 		{many + "}}", 400, "labels", nil},
 		{`[]`, 400, "array", nil},
-		{`{"game":"tag"}garbage`, 400, "more than one", nil},
+		{`{"game":"tag"}garbage`, 400, "after top-level value", nil},
 		{`{"game":`, 400, "unexpected", nil},
 		{`{"settings":"` + strings.Repeat("y", maxBody) + `"}`, 413, "too large", nil},
 		{`{}`, 415, "application/json", []string{"Content-Type", ""}},

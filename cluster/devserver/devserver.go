@@ -3,27 +3,31 @@
 package devserver
 
 import (
+	"context"
 	"errors"
 	"os"
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/tools/devtools/develop"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 )
 
 // A Process is this process, which the overtime command has started with an order.
 type Process struct{ order develop.Order }
 
-// Enable makes package cluster/server follow the order of this process. Call it before that package runs a program. It
-// fails, and changes nothing, if there is no order.
-func Enable() (*Process, error) {
-	order, given, err := develop.Read()
+// Enable makes package cluster/server follow an order in JSON. Call it before that package runs a program. It fails,
+// and changes nothing, if there is no order.
+func Enable(text string) (*Process, error) {
+	order, given, err := develop.Parse(text)
 	if err != nil {
 		return nil, err
 	}
 	if !given {
 		return nil, errors.New("only the overtime command itself starts this; run overtime dev")
 	}
-	develop.Enable(cluster.Replay, cluster.ServeReplay)
+	develop.Enable(text, cluster.Replay, cluster.ServeReplay)
 	return &Process{order}, nil
 }
 
@@ -40,3 +44,11 @@ func (p *Process) Refuse(why error) {
 // called on another goroutine if the logic holds up the node's stop, and must make it leave its breakpoint.
 // Call AllowDebugger before the node starts.
 func (p *Process) AllowDebugger(resume func()) { develop.AllowDebugger(resume) }
+
+// SetLiterals gives the generators of types the enums and constants of each game, by its name. Call it before the
+// program runs.
+func (p *Process) SetLiterals(byGame map[string]literals.Set) {
+	inside.Development.Literals = func(_ context.Context, def game.Def) (literals.Set, error) {
+		return byGame[def.Name], nil
+	}
+}

@@ -30,7 +30,7 @@ func serve(c *Call) error {
 			return err
 		}
 	}
-	if tools := inside.Development; tools != nil && c.Getenv("OVERTIME_DEV") != "" {
+	if tools := inside.Development; tools != nil && tools.Ordered {
 		tools.LevelChosen = c.given("log-level")
 		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/game/tag"
@@ -49,7 +50,7 @@ func TestTypesRefusesAnInvalidGame(t *testing.T) {
 	}
 	def := structs.Rules[match]{Def: game.Def{Name: "broken", Version: 1}}.Game()
 	p := Program{Config: cluster.Config{Games: []game.Def{def}}}
-	for lang := range generators {
+	for lang := range rowtypes.Generators {
 		var out, log bytes.Buffer
 		code := p.Run(Process{Stdout: &out, Stderr: &log}, []string{"types", "--lang", lang})
 		if code == exitOK || out.Len() > 0 || !strings.Contains(log.String(), "Gold") {

@@ -5,16 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
 	"github.com/overtime-server/overtime/game"
 )
-
-// generators write the types of a game, by language.
-var generators = map[string]func(game.Def) []byte{
-	"typescript": cluster.Types, "csharp": rowtypes.CSharp, "gdscript": rowtypes.GDScript, "json": contract.JSON,
-}
 
 // types prints the types of a game's state for a client.
 func types(c *Call) error {
@@ -24,7 +18,7 @@ func types(c *Call) error {
 	if err != nil {
 		return err
 	}
-	generate := generators[strings.ToLower(*lang)]
+	generate := rowtypes.Generators[strings.ToLower(*lang)]
 	if generate == nil {
 		return fmt.Errorf("unknown language %q for --lang: use typescript, csharp, gdscript or json", *lang)
 	}
@@ -42,7 +36,11 @@ func types(c *Call) error {
 	if err := g.WithDefaults().Validate(); err != nil {
 		return err
 	}
-	_, err = c.Stdout.Write(generate(g))
+	set, err := inside.LiteralsOf(c.Context, g)
+	if err != nil {
+		return err
+	}
+	_, err = c.Stdout.Write(generate(g, set))
 	return err
 }
 

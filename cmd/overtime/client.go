@@ -84,7 +84,7 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 			"engine's client from Overtime's source, and write the game's types with overtime types --lang " +
 			target.Lang + ". That client interpolates, since only the web client can predict such a game")
 	}
-	if target.Types, err = develop.Types(c.Context, p, "", game, target.Lang); err != nil {
+	if target.Types, err = develop.Types(c.Context, p, game, target.Lang); err != nil {
 		return nil, done, err
 	}
 	if target.Overtime, err = dependedOn(c, p); err != nil {
@@ -124,7 +124,7 @@ func setUpPackage(c *server.Call, program, dir string) error {
 		return err
 	}
 	changed, err := develop.RewriteTypes([]string{dir}, func(game, lang string) ([]byte, error) {
-		return develop.Types(c.Context, p, "", game, lang)
+		return develop.Types(c.Context, p, game, lang)
 	})
 	for _, path := range changed {
 		fmt.Fprintln(c.Stderr, "wrote the types in", path)

@@ -31,9 +31,9 @@ func main() {
 // chooseProgram returns the overtime command, or the program of a game in TypeScript that this process stands in for.
 func chooseProgram() (*server.Program, error) {
 	switch args := os.Args[1:]; {
-	case len(args) >= 5 && args[0] == develop.ScriptCommand:
-		os.Args = slices.Concat(os.Args[:1], args[5:])
-		return developedProgram(args[1], args[2], args[3], args[4])
+	case len(args) >= 6 && args[0] == develop.ScriptCommand:
+		os.Args = slices.Concat(os.Args[:1], args[6:])
+		return developedProgram(args[1], args[2], args[3], args[4], args[5])
 	case len(args) > 0 && slices.Contains(builtCommands, args[0]) && scripted.IsBuilt("."):
 		return builtProgram(args[0])
 	}

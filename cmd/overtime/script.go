@@ -135,7 +135,7 @@ func builtProgram(command string) (*server.Program, error) {
 // developedProgram returns the program of a process that package develop has started, for the game in the folder
 // source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
 // processes end with this one.
-func developedProgram(dir, source, node, debugPort string) (*server.Program, error) {
+func developedProgram(dir, source, node, debugPort, earlier string) (*server.Program, error) {
 	port, err := strconv.ParseUint(debugPort, 10, 16)
 	if err != nil {
 		return nil, err
@@ -144,10 +144,11 @@ func developedProgram(dir, source, node, debugPort string) (*server.Program, err
 		Log: warnings(), Stderr: os.Stderr, Page: filepath.Join(source, scripted.PageDir), DebugPort: uint16(port),
 		Node: node,
 	}
-	if o.Blank, err = develop.AwaitOrder(dir, o); err != nil {
+	var order string
+	if order, o.Blank, err = develop.AwaitOrder(dir, earlier, o); err != nil {
 		return nil, err
 	}
-	process, err := devserver.Enable()
+	process, err := devserver.Enable(order)
 	if err != nil {
 		return nil, err
 	}
@@ -163,8 +164,8 @@ func developedProgram(dir, source, node, debugPort string) (*server.Program, err
 		process.AllowDebugger(g.Resume)
 	}
 	g.Config.Version = built
-	p := &server.Program{Name: "overtime", Config: g.Config, Flags: g.SetDefaults}
-	return p, develop.AnnounceLiterals(dir, g.Literals())
+	process.SetLiterals(g.Literals())
+	return &server.Program{Name: "overtime", Config: g.Config, Flags: g.SetDefaults}, nil
 }
 
 // warnings returns the logger of a game that starts before the flags are parsed.

@@ -185,7 +185,7 @@ func TestScriptMistakesOfUse(t *testing.T) {
 	runIn(t, dir, exitFound, "players could download", "build", "--out", "page/out")
 	runIn(t, dir, exitFound, "files that overtime build did not write", "build", "--out", ".")
 	runIn(t, dir, exitUsage, "--os is for games in Go", "build", "--os", "linux")
-	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir, "", "0")
+	runIn(t, dir, exitUsage, "run overtime dev", "run-for-overtime-dev", dir, dir, "", "0", "")
 
 	// Neither a second build nor a failed one touches other files.
 	putFiles(t, dir, "page/old.js", "")
@@ -272,11 +272,14 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 
 func TestScriptTypes(t *testing.T) {
 	dir := guessFolder(t,
-		"import { command,", "import { list, map, oneOf, optional, string, command,",
+		"import { command,", "import { list, map, oneOf, optional, string, union, command,",
 		"const Match =", "const Suit = oneOf('red', 'blue');\n"+
-			"const Card = struct('Card', { suit: Suit, name: string });\nconst Match =",
+			"const Card = struct('Card', { suit: Suit, name: string });\n"+
+			"const Item = union('Item', { rarity: oneOf('rare', 'plain').show('all') }, {\n"+
+			"  'fire-ball': { size: oneOf('big', 'huge').show('all') }, ring: { size: oneOf('s', 'm').show('all') } });\n"+
+			"const Match =",
 		"  secret: int32,", "  phase: oneOf('lobby', 'play').show('all'),\n  suits: list(Suit).show('all'),\n"+
-			"  hidden: oneOf('unseen'),\n  secret: int32,",
+			"  bag: list(Item).show('all'),\n  hidden: oneOf('unseen'),\n  secret: int32,",
 		"{ winner: uint32 }", "{ winner: uint32, best: optional(Suit), cards: map(Suit, Card) }",
 		"{ winner: player }", "{ winner: player, best: null, cards: new Map() }",
 		"  commands: {", "  commands: {\n    pick: command(Suit, () => {}),")
@@ -285,6 +288,8 @@ func TestScriptTypes(t *testing.T) {
 		"readonly phase: 'lobby' | 'play';", "readonly suits: readonly ('red' | 'blue')[];",
 		"pick: { argument: 'red' | 'blue'; reply: void };", "readonly best: 'red' | 'blue' | null;",
 		"readonly suit: 'red' | 'blue';", "readonly name: string;", "{ readonly [key: string]: Card }",
+		"kind: 'fire-ball';\n  readonly rarity: 'rare' | 'plain';\n  readonly size: 'big' | 'huge';\n}",
+		"kind: 'ring';\n  readonly rarity: 'rare' | 'plain';\n  readonly size: 's' | 'm';\n}",
 	} {
 		if !strings.Contains(types, want) {
 			t.Errorf("the types lack %s\n%s", want, types)

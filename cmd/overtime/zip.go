@@ -76,7 +76,7 @@ func zipClient(c *server.Call) error {
 		if noProgram != nil {
 			return fmt.Errorf("the web client calls useServedVersion, so the game's program is needed: %w", noProgram)
 		}
-		described, err := develop.Types(c.Context, p, "", *name, "json")
+		described, err := develop.Types(c.Context, p, *name, "json")
 		if err == nil {
 			err = json.Unmarshal(described, &types)
 		}

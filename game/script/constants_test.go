@@ -2,17 +2,24 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/game/literals"
 )
 
 func TestConstants(t *testing.T) {
 	t.Parallel()
 	const game = `export default o.rules(o.struct('M', { n: o.int32.show('all') }), {
 		def: { name: 'g', version: 1 }, constants: { %s } });`
-	p := start(t, fmt.Sprintf(game, "sight: 7.5, motto: 'on', bagSize: 8, hard: true"))
-	if got := fmt.Sprint(p.Literals()["g"].Constants); got != "[{sight 7.5} {motto on} {bagSize 8} {hard true}]" {
-		t.Errorf("got %s", got)
+	p := start(t, fmt.Sprintf(game, "sight: 7.5, motto: 'on', bagSize: 8, hard: true, epoch: 1e12, far: 1e300"))
+	want := []literals.Constant{
+		{Name: "sight", Value: 7.5}, {Name: "motto", Value: "on"}, {Name: "bagSize", Value: int32(8)},
+		{Name: "hard", Value: true}, {Name: "epoch", Value: int64(1e12)}, {Name: "far", Value: 1e300},
+	}
+	if got := p.Literals()["g"].Shown; !slices.Equal(got, want) {
+		t.Errorf("got %#v", got)
 	}
 	for constants, want := range map[string]string{
 		"far: Infinity":       "constants.far must be a finite number",

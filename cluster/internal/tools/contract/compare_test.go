@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -22,7 +23,7 @@ func of[S, I, C any](t *testing.T) Contract {
 	if err := def.WithDefaults().Validate(); err != nil {
 		t.Fatal(err)
 	}
-	c, err := Parse(JSON(def))
+	c, err := Parse(JSON(def, literals.Set{}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +151,7 @@ func TestBreaksInEnums(t *testing.T) {
 func TestParse(t *testing.T) {
 	def := game.Def{Name: "würfel", Kinds: []game.Kind{{Name: "die", Fields: []game.Field{{Name: "face"}}}}}
 	wide := []byte{0xff, 0xfe}
-	for _, r := range string(JSON(def)) {
+	for _, r := range string(JSON(def, literals.Set{})) {
 		wide = append(wide, byte(r), byte(r>>8))
 	}
 	if c, err := Parse(wide); err != nil || c.Game != def.Name || c.Types["rows.die.face"] != "number" {

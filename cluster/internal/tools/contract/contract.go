@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/textfile"
 )
 
@@ -32,9 +33,6 @@ type Contract struct {
 	Static   string `json:"static,omitempty"`   // a checksum of the result of game.Def.Static
 	Predicts bool   `json:"predicts,omitempty"` // clients can run the game's logic
 
-	// Sources has a checksum of each Go file of a game that predicts. The overtime command adds them.
-	Sources map[string]string `json:"sources,omitempty"`
-
 	// Types has the type of each value by its path, such as state.players[].name. A path begins with state, input,
 	// commands, replies, messages or result; in a game on rows, with rows. [] stands for any element of a list or map.
 	//
@@ -46,9 +44,12 @@ type Contract struct {
 	// Named has the values whose Go type is a named integer or string, by path. {} stands for the keys of a map.
 	Named map[string]Named `json:"named,omitempty"`
 
+	// Sources has a checksum of each Go file of a game that predicts. The overtime command adds them.
+	Sources map[string]string `json:"sources,omitzero"`
+
 	// Enums has the constants of all enums in the game's module, by Go type, whether or not clients see them. Like
 	// those of Named, they are added by the overtime command.
-	Enums map[string]map[string]string `json:"enums,omitempty"`
+	Enums map[string]map[string]string `json:"enums,omitzero"`
 
 	// Constants has the values of the constants that the game shows to clients, as in TypeScript. The overtime command
 	// adds them together with Enums.
@@ -59,8 +60,17 @@ type Contract struct {
 // source; see package cmd/overtime/internal/enums.
 type Named struct {
 	GoType    string            `json:"go_type"`
-	Enum      bool              `json:"enum,omitempty"`      // generated types have its constants
-	Constants map[string]string `json:"constants,omitempty"` // Go literals by name; nil if the source was not read
+	Enum      bool              `json:"enum"`      // generated types have its constants
+	Constants map[string]string `json:"constants"` // Go literals by name; nil if the source was not read
+}
+
+// MarshalJSON implements json.Marshaler. It leaves out what only the source can tell, unless that was read.
+func (n Named) MarshalJSON() ([]byte, error) {
+	if n.Constants == nil {
+		return json.Marshal(map[string]string{"go_type": n.GoType})
+	}
+	type plain Named
+	return json.Marshal(plain(n))
 }
 
 // Of returns the contract of a valid game.
@@ -95,8 +105,10 @@ func Of(def game.Def) Contract {
 }
 
 // JSON returns the contract of a valid game as a file, with one line for each type.
-func JSON(def game.Def) []byte {
-	text, _ := json.MarshalIndent(Of(def), "", "  ") // it has only strings and numbers
+func JSON(def game.Def, set literals.Set) []byte {
+	c := Of(def)
+	c.addLiterals(set)
+	text, _ := json.MarshalIndent(c, "", "  ") // it has only strings and numbers
 	return append(text, '\n')
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 )
 
 // Development is nil, except in a program that the overtime command has started for its own use. It is set before the
@@ -23,8 +24,22 @@ type Tools struct {
 	// signals when that command is to be interrupted.
 	Command func(games []game.Def, signals chan<- os.Signal) []string
 
+	// Ordered says that the overtime command has given the program an order.
+	Ordered bool
+
+	// Literals returns the enums and constants of a game. Any goroutine may call it.
+	Literals func(context.Context, game.Def) (literals.Set, error)
+
 	// LevelChosen says that the program itself was given a log level. Package cluster/server sets it before Adapt.
 	LevelChosen bool
+}
+
+// LiteralsOf returns the enums and constants of a game, or none unless the overtime command has started the program.
+func LiteralsOf(ctx context.Context, def game.Def) (literals.Set, error) {
+	if Development == nil {
+		return literals.Set{}, nil
+	}
+	return Development.Literals(ctx, def)
 }
 
 // SettingsOf cleans the values of a *cluster.Config, and returns its Settings. Package cluster sets it.

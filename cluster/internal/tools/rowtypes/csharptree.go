@@ -13,14 +13,16 @@ const (
 	csharpRootMembers = `Of Latest IsLoaded Predict StopPredicting CheckSteps OpenTree PredictMine CheckMine`
 )
 
-// csharpAliases declares an alias for each named integer type, which package enums may point to an enum.
+// csharpAliases declares an alias for each named integer type: of its enum, or else of its plain type.
 func csharpAliases(s *source, t *tree, name, inUnity string) {
 	if t == nil {
 		return
 	}
 	aliases := func(owner string) {
 		for _, e := range t.enums {
-			if e.kind != reflect.String {
+			if e.isDeclared() {
+				s.line("using __%s_ = %s.%[1]s;", e.name, owner)
+			} else if e.kind != reflect.String {
 				typ, _ := csharpScalar(&node{Kind: e.kind})
 				system := map[string]string{"int": "Int32", "uint": "UInt32", "long": "Int64", "ulong": "UInt64"}[typ]
 				s.line("using __%s_ = System.%s; // %s as %s.%[1]s", e.name, system, e.goName, owner)
@@ -47,8 +49,7 @@ func csharpTree(s *source, m model, owner, types string) {
 		return
 	}
 	for _, e := range t.enums {
-		typ, _ := csharpScalar(&node{Kind: e.kind})
-		s.line("\n    // type %s %s is %s", e.name, typ, e.goName)
+		csharpEnum(s, e)
 	}
 	for _, c := range t.classes[:len(t.classes)-1] {
 		s.line("\n    /// <summary>The struct %s of the state.</summary>", c.goName)

@@ -26,8 +26,7 @@ func gdNames(s *source, t *tree) {
 		s.line("const %s := _%[1]s", c.name)
 	}
 	for _, e := range t.enums {
-		typ, _ := gdScalar(&node{Kind: e.kind})
-		s.line("\n# type %s %s is %s", e.name, typ, e.goName)
+		gdEnum(s, e)
 	}
 }
 
@@ -74,7 +73,7 @@ func gdMembers(s *source, c *class, members []*node, taken names) {
 		case m.isCollection():
 			zero = map[bool]string{false: " = []", true: " = {}"}[m.Kind == reflect.Map]
 		}
-		s.line("\t## %s\n\tvar %s: %s%s%s", memberDoc(m), name, typ, zero, gdEnumNote(m))
+		s.line("\t## %s\n\tvar %s: %s%s", memberDoc(m), name, typ, zero)
 	}
 	for i, m := range members {
 		if m.Optional || m.Elem == nil && m.class == nil {
@@ -88,28 +87,6 @@ func gdMembers(s *source, c *class, members []*node, taken names) {
 		s.line("\t\t\t[%s, &%s, %s],", quote(m.Field), quote(fields[i]), gdDescriptor(m))
 	}
 	s.line("\t\t])")
-}
-
-// gdEnumNote tells package enums what each int in the type of a variable stands for.
-func gdEnumNote(n *node) string {
-	parts := []*node{n}
-	if n.isCollection() {
-		parts = []*node{n.Key, n.Elem}
-	}
-	note, found := " # as", false
-	for _, p := range parts {
-		switch {
-		case p == nil || gdState(p, false) != "int":
-		case p.enum != nil:
-			note, found = note+" "+p.enum.name, true
-		default:
-			note += " int"
-		}
-	}
-	if !found {
-		return ""
-	}
-	return note
 }
 
 // gdState names the type of a value of the state. Only the outermost collection can have typed elements.
@@ -127,6 +104,8 @@ func gdState(n *node, outermost bool) string {
 		return strings.TrimSuffix("Array["+gdState(n.Elem, false)+"]", "[Variant]")
 	case n.Elem != nil:
 		return "Array"
+	case n.enum.isDeclared():
+		return gdPrivate(n.enum.name)
 	}
 	typ, _ := gdScalar(n)
 	return typ

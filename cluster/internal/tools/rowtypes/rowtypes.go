@@ -1,8 +1,8 @@
-// Package rowtypes generates C# and GDScript types for the rows of a game, for "overtime types --lang".
+// Package rowtypes generates the types of a game for "overtime types --lang", with its enums and constants.
 //
-// Each kind of row becomes one type. A game written with package structs has one kind per list, and the names of its
-// fields say how they are encoded; the generated properties decode them. Its state also becomes a tree of classes with
-// the root State, and its commands, messages and result become the class Calls.
+// In C# and GDScript, each kind of row becomes one type. A game written with package structs has one kind per list, and
+// the names of its fields say how they are encoded; the generated properties decode them. Its state also becomes a tree
+// of classes with the root State, and its commands, messages and result become the class Calls.
 package rowtypes
 
 import (
@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -79,6 +80,7 @@ type model struct {
 	game, name string
 	// The C# names of the version, and of what the types tell a match.
 	versionName, typesName string
+	constantsName          string // of the class of the shown constants
 
 	rows       []rowType
 	version    uint32
@@ -109,7 +111,7 @@ var links = map[string]struct{ name, doc string }{
 }
 
 // newModel keeps the names of the tree clear of the reserved ones, which are separated by spaces.
-func newModel(def game.Def, reserved string) model {
+func newModel(def game.Def, set literals.Set, reserved string) model {
 	m := model{game: def.Name, name: identifier(pascal(words(def.Name)), "Game"), version: def.ClientVersion()}
 	taken := names{m.name: true}
 	kinds := loop.Kinds(def)
@@ -144,12 +146,13 @@ func newModel(def game.Def, reserved string) model {
 	m.calls = newCalls(def, taken)
 	if m.calls.match != nil {
 		maps.Copy(taken, reserve(reserved))
-		m.tree = newTree(m.calls.match.StateShape(), taken) // after the calls, whose names are released
+		m.tree = newTree(m.calls.match.StateShape(), taken, set.Types) // after the calls, whose names are released
 	}
 	if def.ClientTypes != nil {
 		m.contract = def.ClientTypes()
 	}
 	m.versionName, m.typesName = taken.unique("GameVersion"), taken.unique("GameTypes")
+	m.constantsName = taken.unique("Constants")
 	return m
 }
 

@@ -10,10 +10,13 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 var update = flag.Bool("update", false, "rewrite the files in testdata")
+
+var plain literals.Set
 
 // awkward has names that are keywords, collide, or are no identifiers.
 func awkward() game.Def {
@@ -134,8 +137,8 @@ func TestNamesOfGodotAreAvoidedOnlyThere(t *testing.T) {
 		Scenes []scene `show:"all"`
 	}
 	def := structs.Rules[state]{Def: game.Def{Name: "sky", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
-	wantIn(t, GDScript(def), "class_name Sky_\n", "# type Noise_ int", "const SceneState2 :=")
-	wantIn(t, CSharp(def), "// type Noise int", "class SceneState :")
+	wantIn(t, GDScript(def, plain), "class_name Sky_\n", "# type Noise_ int", "const SceneState2 :=")
+	wantIn(t, CSharp(def, plain), "// type Noise int", "class SceneState :")
 }
 
 func TestOwnElementIsInAnyListOfItsClass(t *testing.T) {
@@ -154,7 +157,7 @@ func TestOwnElementIsInAnyListOfItsClass(t *testing.T) {
 		Red, Blue team  `show:"all"`
 	}
 	def := structs.Rules[state]{Def: game.Def{Name: "duel", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
-	wantIn(t, GDScript(def), "var me: _HeroState\n", "var red: _TeamState =", "var blue: _TeamState =",
+	wantIn(t, GDScript(def, plain), "var me: _HeroState\n", "var red: _TeamState =", "var blue: _TeamState =",
 		"_HeroState._describe().as_mine(false, 2).or_null()", "of_list(_HeroState._describe().as_mine(false, 6))",
 		"of_list(_FriendState._describe())")
 }
@@ -188,10 +191,10 @@ func fewSteps(t *testing.T, def game.Def, kind string) []byte {
 // The tests of the C# and Godot clients compile these files, and check the types against the steps.
 func TestGolden(t *testing.T) {
 	for name, got := range map[string][]byte{
-		"Time.cs": CSharp(awkward()), "time.gd": GDScript(awkward()),
-		"Physics.cs": CSharp(physics()),
-		"Fleet.cs":   CSharp(fleet()), "fleet.gd": GDScript(fleet()),
-		"Drones.cs": CSharp(drones()), "drones.gd": GDScript(drones()),
+		"Time.cs": CSharp(awkward(), plain), "time.gd": GDScript(awkward(), plain),
+		"Physics.cs": CSharp(physics(), plain),
+		"Fleet.cs":   CSharp(fleet(), plain), "fleet.gd": GDScript(fleet(), plain),
+		"Drones.cs": CSharp(drones(), plain), "drones.gd": GDScript(drones(), plain),
 		"fleet.json": fewSteps(t, fleet(), "state/ships[]"), "drones.json": fewSteps(t, drones(), "state/drones[]"),
 	} {
 		if *update {
@@ -216,7 +219,7 @@ func TestTimeIsAPlainNumber(t *testing.T) {
 		Commands: []structs.Handler[crop]{structs.Request("plant", plant)}, Messages: []any{crop{}},
 	}.Game()
 	for want, file := range map[string][]byte{
-		"readonly ripe: number;": def.TypeScript(), "public long Ripe ": CSharp(def), "var ripe: int": GDScript(def),
+		"readonly ripe: number;": def.TypeScript(), "public long Ripe ": CSharp(def, plain), "var ripe: int": GDScript(def, plain),
 	} {
 		if bytes.Count(file, []byte(want)) < 2 || bytes.Contains(file, []byte("game.Time")) {
 			t.Errorf("the state or a reply lacks %q, or names the Go type:\n%s", want, file)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/literals"
 )
 
 // node is a value of the state; game/structs/shape.go defines the exported fields.
@@ -36,12 +37,6 @@ type class struct {
 	id           string // the member that identifies an element
 }
 
-// enum is a named type, which package cmd/overtime/internal/enums replaces if it has constants.
-type enum struct {
-	name, goName string
-	kind         reflect.Kind
-}
-
 // tree is the state of a structs game.
 type tree struct {
 	root    *class
@@ -55,14 +50,15 @@ type tree struct {
 	known map[string]*class
 	byGo  map[string]*enum
 	taken names
+	types map[string]literals.Type
 }
 
-func newTree(shape []byte, taken names) *tree {
+func newTree(shape []byte, taken names, types map[string]literals.Type) *tree {
 	var root *node
 	if err := json.Unmarshal(shape, &root); err != nil {
 		panic(err) // package structs has written it
 	}
-	t := &tree{known: map[string]*class{}, byGo: map[string]*enum{}, taken: taken}
+	t := &tree{known: map[string]*class{}, byGo: map[string]*enum{}, taken: taken, types: types}
 	t.root = &class{name: taken.unique("State"), goName: root.Type}
 	t.input = taken.unique(inputClass)
 	t.root.members = t.members(root, "")
@@ -210,7 +206,10 @@ func (t *tree) enumOf(n *node) *enum {
 	}
 	if t.byGo[goName] == nil {
 		name := identifier(pascal(words(n.Type)), "Value")
-		t.byGo[goName] = &enum{name: t.taken.unique(name), goName: goName, kind: n.Kind}
+		t.byGo[goName] = &enum{name: t.taken.unique(name), goName: goName, short: n.Type, kind: n.Kind}
+		if typ := t.types[goName]; typ.Enum {
+			t.byGo[goName].members = typ.Members
+		}
 		t.enums = append(t.enums, t.byGo[goName])
 	}
 	return t.byGo[goName]

@@ -25,16 +25,12 @@ const noSuchGameCode = 4
 type Command struct {
 	Args           []string // including the command's name
 	Game           string   // if set, the command runs only if the program has this game
-	Built          string   // the program as "overtime dev" has built it, with package cluster/server; "": Run builds it
 	Stdout, Stderr io.Writer
 }
 
 // Run builds the game, runs the command in the current directory and returns its exit code. It also works for a
 // program that calls cluster.Run. The output of types gets the game's enums and constants.
 func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err error) {
-	if c.Built != "" {
-		return c.run(ctx, p, c.Built)
-	}
 	if !canHaveCommands(ctx, p) {
 		return 0, fmt.Errorf("%w: it depends on an older version of Overtime", ErrNotRun)
 	}
@@ -52,7 +48,32 @@ func (c Command) Run(ctx context.Context, p *project.Project) (exitCode int, err
 	if err := compile(ctx, p, exe, overlay); err != nil {
 		return 0, err
 	}
-	return c.run(ctx, p, exe)
+	order := map[string]any{"Command": c.Args, "Game": c.Game}
+	if c.Args[0] == "types" && !p.Script {
+		return c.runTypes(ctx, p, exe, order)
+	}
+	return c.run(ctx, p, exe, order)
+}
+
+// runTypes is run for the command types of a game in Go, whose program asks for the constants in its source.
+func (c Command) runTypes(ctx context.Context, p *project.Project, exe string, order map[string]any) (int, error) {
+	url, stop, err := serveLiterals(p)
+	if err != nil {
+		return 0, err
+	}
+	var types bytes.Buffer
+	stdout := c.Stdout
+	order["Literals"], c.Stdout = url, &types
+	exitCode, err := c.run(ctx, p, exe, order)
+	answered := stop()
+	if err != nil || types.Len() == 0 && answered == errOtherGenerators { // it has not got as far as asking
+		return exitCode, err
+	}
+	if answered != nil {
+		return exitCode, answered
+	}
+	_, err = stdout.Write(types.Bytes())
+	return exitCode, err
 }
 
 func canHaveCommands(ctx context.Context, p *project.Project) bool {
@@ -72,17 +93,12 @@ func hasCommands(ctx context.Context, p *project.Project) bool {
 	return err == nil && len(list) == 1 && slices.Contains(list[0].Deps, project.ServerPackage)
 }
 
-func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitCode int, err error) {
+func (c Command) run(ctx context.Context, p *project.Project, exe string, order map[string]any) (int, error) {
 	dir, err := os.Getwd() // the arguments may name files
 	if err != nil {
 		return 0, err
 	}
-	order := map[string]any{"Command": c.Args, "Game": c.Game}
 	config := launchConfig{project: p, exe: exe, dir: dir, order: order, stdout: c.Stdout, stderr: c.Stderr}
-	var types bytes.Buffer
-	if c.Args[0] == "types" {
-		config.stdout = &types
-	}
 	running, err := launch(config)
 	if err != nil {
 		return 0, err
@@ -94,15 +110,9 @@ func (c Command) run(ctx context.Context, p *project.Project, exe string) (exitC
 		defer cancel()
 		running.end(limit)
 	}
-	if exitCode = running.cmd.ProcessState.ExitCode(); exitCode == noSuchGameCode {
+	exitCode := running.cmd.ProcessState.ExitCode()
+	if exitCode == noSuchGameCode {
 		return 0, fmt.Errorf("%w: it has no game %q", ErrNotRun, c.Game)
 	}
-	if types.Len() == 0 {
-		return exitCode, nil
-	}
-	file, err := resolve(ctx, p, exe, types.Bytes())
-	if err == nil {
-		_, err = c.Stdout.Write(file)
-	}
-	return exitCode, err
+	return exitCode, nil
 }

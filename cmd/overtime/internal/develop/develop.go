@@ -329,7 +329,7 @@ func (d *developer) rewriteClients(ctx context.Context, running *program) {
 	}
 	var others []string
 	changed, err = RewriteTypes(clientRoots(d.Project), func(game, lang string) ([]byte, error) {
-		types, err := typesOf(ctx, d.Project, running, game, lang)
+		types, err := d.typesOf(ctx, running, game, lang)
 		if errors.Is(err, errSiblingGame) && !slices.Contains(others, game) {
 			others = append(others, game)
 		}

@@ -14,10 +14,8 @@ import (
 // Starting processes would be much of a reload. So for a game in TypeScript, the process of the next build and its
 // engine start before the author saves. It gets its order as the first line of its standard input.
 
-const (
-	orderVariable   = "OVERTIME_DEV"         // has the order of a program
-	earlierVariable = "OVERTIME_DEV_EARLIER" // for an early process, the compiled folder of the running one
-)
+// orderVariable has the order of any other program.
+const orderVariable = "OVERTIME_DEV"
 
 // nodeConfig returns how to start a program that plays matches.
 func (d *developer) nodeConfig(exe string, order map[string]any) launchConfig {
@@ -31,7 +29,7 @@ func (d *developer) nodeConfig(exe string, order map[string]any) launchConfig {
 func (d *developer) launchEarly(ctx context.Context, dir string) {
 	if running := d.playing(); running != nil && d.early == nil && ctx.Err() == nil {
 		c := d.nodeConfig(dir, nil)
-		c.env = []string{earlierVariable + "=" + running.exe}
+		c.earlier = running.exe
 		d.early, _ = launch(c) // launchNode tries again, and says why it fails
 	}
 }
@@ -56,21 +54,18 @@ func (d *developer) launchNode(exe string, order map[string]any) (*program, erro
 	return launch(d.nodeConfig(exe, order))
 }
 
-// AwaitOrder begins a process of ScriptCommand for a compiled folder. In an early one, it starts an engine and waits
-// for the order, or exits if none comes. In any other it returns nil at once.
-func AwaitOrder(dir string, o scripted.Options) (*script.Blank, error) {
-	earlier := os.Getenv(earlierVariable)
+// AwaitOrder begins a process of ScriptCommand for a compiled folder, and returns its order. An early one, which has an
+// earlier folder, starts an engine and waits for the order, or exits if none comes.
+func AwaitOrder(dir, earlier string, o scripted.Options) (order string, blank *script.Blank, err error) {
 	if earlier == "" {
-		return nil, nil
+		return os.Getenv(orderVariable), nil, nil
 	}
-	_ = os.Unsetenv(earlierVariable) // server.ts inherits the environment
-	blank, err := script.StartBlank(earlier, dir, script.Options{Stderr: o.Stderr, Node: o.Node, DebugPort: o.DebugPort})
+	blank, err = script.StartBlank(earlier, dir, script.Options{Stderr: o.Stderr, Node: o.Node, DebugPort: o.DebugPort})
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	var order string
 	if _, err := fmt.Fscanf(os.Stdin, "%q\n", &order); err != nil { // it reads no further than the line
 		os.Exit(0)
 	}
-	return blank, os.Setenv(orderVariable, order)
+	return order, blank, nil
 }

@@ -40,7 +40,10 @@ func forward(r *httputil.ProxyRequest, address string) {
 func (d *developer) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", d.pass)
-	mux.Handle("POST /_dev/report/{key}", new(http.CrossOriginProtection).Handler(http.HandlerFunc(d.report)))
+	mux.Handle("POST /_dev/report/{key}", d.programsOnly(d.report))
+	mux.Handle("POST /_dev/literals/{key}", d.programsOnly(func(w http.ResponseWriter, r *http.Request) {
+		_ = answerLiterals(w, r, d.Project) // the program passes the error on
+	}))
 	mux.HandleFunc("GET /_dev/news", func(w http.ResponseWriter, r *http.Request) {
 		d.news.serve(w, r, isLocal(r) && d.key.admit(w, r))
 	})
@@ -100,12 +103,19 @@ func (d *developer) pass(w http.ResponseWriter, r *http.Request) {
 	proxy.ServeHTTP(w, r)
 }
 
+// programsOnly admits the requests whose path has the key that programs get with their order.
+func (d *developer) programsOnly(h http.HandlerFunc) http.Handler {
+	return new(http.CrossOriginProtection).Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if subtle.ConstantTimeCompare([]byte(r.PathValue("key")), []byte(d.reportKey)) != 1 {
+			http.NotFound(w, r)
+			return
+		}
+		h(w, r)
+	}))
+}
+
 // report answers POST /_dev/report/{key}, with which a program tells the author something.
 func (d *developer) report(w http.ResponseWriter, r *http.Request) {
-	if subtle.ConstantTimeCompare([]byte(r.PathValue("key")), []byte(d.reportKey)) != 1 {
-		http.NotFound(w, r)
-		return
-	}
 	kind := r.URL.Query().Get("kind")
 	if kind == moved {
 		select {

@@ -166,6 +166,7 @@ func TestAccess(t *testing.T) {
 		{"GET /_dev/players", []string{"Cookie", ""}, 403},
 		{"POST /_dev/report?kind=rules", nil, 404},
 		{"POST /_dev/report/guess?kind=rules", nil, 404},
+		{"POST /_dev/literals/guess", nil, 404},
 		{"POST /_dev/report/key?kind=rules", []string{"Origin", "https://other.example"}, 403},
 	} {
 		method, path, _ := strings.Cut(c.request, " ")

@@ -60,6 +60,13 @@ func servePlayground(w http.ResponseWriter, r *http.Request) {
 	http.ServeFileFS(w, r, playgroundFiles, name)
 }
 
+// authorize gives a request the key of a program's admin API.
+func (d *developer) authorize(r *http.Request, p *program) {
+	if key, _ := os.ReadFile(filepath.Join(d.tmp, fmt.Sprint("key-", p.build))); len(key) > 0 {
+		r.Header.Set("Authorization", "Bearer "+string(key))
+	}
+}
+
 // askProgram passes a request on to the admin API of the newest program, with its key. change may be nil.
 func (d *developer) askProgram(w http.ResponseWriter, r *http.Request, path string, change func(*http.Response) error) {
 	p := d.playing()
@@ -67,14 +74,11 @@ func (d *developer) askProgram(w http.ResponseWriter, r *http.Request, path stri
 		http.Error(w, "the game is not built yet", http.StatusServiceUnavailable)
 		return
 	}
-	key, _ := os.ReadFile(filepath.Join(d.tmp, fmt.Sprint("key-", p.build)))
 	proxy := httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL, r.Out.Host = &url.URL{Scheme: "http", Host: p.admin, Path: path}, ""
 			r.Out.Header = http.Header{"Content-Type": {"application/json"}}
-			if len(key) > 0 {
-				r.Out.Header.Set("Authorization", "Bearer "+string(key))
-			}
+			d.authorize(r.Out, p)
 		},
 		ModifyResponse: change,
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
@@ -85,7 +89,7 @@ func (d *developer) askProgram(w http.ResponseWriter, r *http.Request, path stri
 	proxy.ServeHTTP(w, r)
 }
 
-// describeGames answers with the program's description of its games. It adds the constants of their enums.
+// describeGames answers with the program's description of its games.
 func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
 	d.askProgram(w, r, "/_dev/games", func(a *http.Response) error {
 		if a.StatusCode == http.StatusNotFound {
@@ -99,13 +103,6 @@ func (d *developer) describeGames(w http.ResponseWriter, r *http.Request) {
 			return err
 		}
 		a.Body.Close()
-		for _, g := range list.Games {
-			contract, _ := g["contract"].(string)
-			// While the source has an error, enums are plain numbers and texts.
-			if resolved, err := resolve(r.Context(), d.Project, d.playing().exe, []byte(contract)); err == nil {
-				g["contract"] = string(resolved)
-			}
-		}
 		body, err := json.Marshal(list.Games)
 		a.Body, a.ContentLength = io.NopCloser(strings.NewReader(string(body))), int64(len(body))
 		a.Header.Set("Content-Length", strconv.Itoa(len(body)))

@@ -59,7 +59,7 @@ func (d *developer) start(
 		"States": d.tmp, "Look": d.keyedURL("/_dev/replay"),
 		"PlayURL": "ws" + strings.TrimPrefix(d.url, "http") + "/v1/play",
 		"Console": d.Admin, "LogLevel": d.LogLevel, "Mute": muteMark, "Unmute": unmuteMark,
-		"ScriptModule": d.scriptModule(),
+		"ScriptModule": d.scriptModule(), "Literals": d.url + "/_dev/literals/" + d.reportKey,
 	}
 	if old != nil {
 		order["Loads"], order["Join"] = []uint32{old.build}, []string{old.gossip}
@@ -89,10 +89,11 @@ func (d *developer) start(
 type launchConfig struct {
 	project        *project.Project
 	exe, dir       string
-	args, env      []string       // env adds to the project's
+	args           []string
 	order          map[string]any // an Order of cluster/internal/tools/devtools/develop
 	stdout, stderr io.Writer
-	debugPort      int // for a game in TypeScript, or 0
+	debugPort      int    // for a game in TypeScript, or 0
+	earlier        string // for an early process, the compiled folder of the running one
 }
 
 func newLaunchConfig(p *project.Project, exe string, order map[string]any, log io.Writer) launchConfig {
@@ -119,7 +120,7 @@ func launch(c launchConfig) (*program, error) {
 	p := &program{exe: c.exe, listen: listen, gone: make(chan struct{})}
 	p.cmd = exec.Command(exe, append(args, c.args...)...)
 	p.cmd.Dir = c.dir
-	p.cmd.Env = slices.Concat(c.project.Env, c.env, []string{"PWD=" + c.dir, orderVariable + "=" + string(text)})
+	p.cmd.Env = slices.Concat(c.project.Env, []string{"PWD=" + c.dir, orderVariable + "=" + string(text)})
 	p.cmd.Stdout, p.cmd.Stderr = c.stdout, io.MultiWriter(c.stderr, &p.tail)
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err

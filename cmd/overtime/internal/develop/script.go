@@ -2,7 +2,6 @@ package develop
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -15,8 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 	"github.com/overtime-server/overtime/game/script"
@@ -26,11 +23,8 @@ import (
 // command runs it, and takes the same orders as a game in Go.
 
 // ScriptCommand is the first argument of that process. The compiled folder, the game's folder, the path of Node.js, the
-// port for a debugger or 0, and the arguments of the program follow.
+// port for a debugger or 0, launchConfig.earlier, and the arguments of the program follow.
 const ScriptCommand = "run-for-overtime-dev"
-
-// literalsFile is where that process leaves the game's enums and constants, in the compiled folder.
-const literalsFile = "literals.json"
 
 // findNode saves each reload a start of Node.js.
 var findNode = sync.OnceValues(script.FindNode)
@@ -42,7 +36,7 @@ func (c *launchConfig) commandLine() (exe string, args []string, err error) {
 	}
 	node, _ := findNode() // without it, the process searches by itself and says what is wrong
 	self, err := os.Executable()
-	return self, []string{ScriptCommand, c.exe, c.project.Root, node, fmt.Sprint(c.debugPort)}, err
+	return self, []string{ScriptCommand, c.exe, c.project.Root, node, fmt.Sprint(c.debugPort), c.earlier}, err
 }
 
 // chooseDebugPort returns the port at which debuggers look for Node.js by default, or a free one if that is taken.
@@ -55,37 +49,6 @@ func chooseDebugPort() (int, error) {
 		return 0, err
 	}
 	return l.Addr().(*net.TCPAddr).Port, l.Close()
-}
-
-// AnnounceLiterals gives the process that has compiled a folder the enums and constants of its games, by their names.
-func AnnounceLiterals(dir string, values map[string]script.Literals) error {
-	text, _ := json.Marshal(values) // they come from JSON
-	file := filepath.Join(dir, literalsFile)
-	if _, err := os.Stat(file); err == nil { // from an earlier process; it may be being read
-		return nil
-	}
-	return os.WriteFile(file, text, 0o600)
-}
-
-// declareLiterals is enums.Resolve for a program in TypeScript that has started.
-func declareLiterals(dir string, file []byte) ([]byte, error) {
-	text, err := os.ReadFile(filepath.Join(dir, literalsFile))
-	if err != nil {
-		return nil, err
-	}
-	var values map[string]script.Literals
-	if err := json.Unmarshal(text, &values); err != nil {
-		return nil, err
-	}
-	var contract struct{ Game string }
-	if json.Unmarshal(file, &contract) != nil {
-		contract.Game = engines.GameOf(file)
-	}
-	var constants []enums.Constant
-	for _, c := range values[contract.Game].Constants {
-		constants = append(constants, enums.Constant(c))
-	}
-	return enums.DeclareConstants(enums.Declare(file, values[contract.Game].Enums), constants), nil
 }
 
 var findingStart = regexp.MustCompile(`(?m)^(?:warning: |error: |(note: ))`)

@@ -4,16 +4,16 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/enums"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
@@ -47,32 +47,46 @@ func RewriteTypes(dirs []string, generate func(game, lang string) ([]byte, error
 	return changed, errors.Join(errs...)
 }
 
-// typesOf returns the types of a game of a running program. Its server has them only in TypeScript.
-func typesOf(ctx context.Context, p *project.Project, running *program, game, lang string) ([]byte, error) {
-	types, err := fetchTypes(ctx, running.listen, game)
-	switch {
-	case errors.Is(err, errUnknownGame) && p.HasSiblings:
-		return nil, errSiblingGame
-	case err != nil:
+// typesOf returns the types of a game of a running program.
+func (d *developer) typesOf(ctx context.Context, running *program, game, lang string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	address := "http://" + running.admin + "/_dev/games/" + url.PathEscape(game) + "/types/" + lang
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
 		return nil, err
-	case lang == "typescript":
-		return resolve(ctx, p, running.exe, types)
 	}
-	built := running.exe
-	if !hasCommands(ctx, p) {
-		built = ""
+	request.Close = true
+	d.authorize(request, running)
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, err
 	}
-	return Types(ctx, p, built, game, lang)
+	defer response.Body.Close()
+	var answer struct{ Text, Type, Detail string } // the last two are those of a problem
+	err = json.NewDecoder(response.Body).Decode(&answer)
+	unknown := answer.Type == "urn:overtime:problem:unknown-game"
+	switch {
+	case response.StatusCode == http.StatusOK:
+		return []byte(answer.Text), err
+	case response.StatusCode == http.StatusNotFound:
+		return nil, errOtherGenerators
+	case unknown && d.Project.HasSiblings:
+		return nil, errSiblingGame
+	case unknown:
+		return nil, fmt.Errorf("%s: %w: write the file again with overtime types", game, errUnknownGame)
+	}
+	return nil, fmt.Errorf("no types for the game %s: %s", game, cmp.Or(answer.Detail, response.Status))
 }
 
-// Types returns what "overtime types" prints for a game, by default the program's first. built is as in Command.
-func Types(ctx context.Context, p *project.Project, built, game, lang string) ([]byte, error) {
+// Types returns what "overtime types" prints for a game, by default the program's first.
+func Types(ctx context.Context, p *project.Project, game, lang string) ([]byte, error) {
 	var out, complaint bytes.Buffer
 	args := []string{"types", "--lang", lang}
 	if game != "" {
 		args = append(args, "--", game)
 	}
-	code, err := Command{Args: args, Built: built, Stdout: &out, Stderr: &complaint}.Run(ctx, p)
+	code, err := Command{Args: args, Stdout: &out, Stderr: &complaint}.Run(ctx, p)
 	if err == nil && code != 0 {
 		reason := strings.TrimPrefix(strings.TrimSpace(complaint.String()), "overtime types: ")
 		err = errors.New(cmp.Or(reason, fmt.Sprint("the game's program exited with code ", code)))
@@ -81,34 +95,4 @@ func Types(ctx context.Context, p *project.Project, built, game, lang string) ([
 		return nil, err
 	}
 	return out.Bytes(), nil
-}
-
-// resolve adds to the types that a program has written what it cannot see by reflection.
-func resolve(ctx context.Context, p *project.Project, exe string, types []byte) ([]byte, error) {
-	if p.Script {
-		return declareLiterals(exe, types)
-	}
-	return enums.Resolve(ctx, p, types)
-}
-
-func fetchTypes(ctx context.Context, address, game string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/v1/types/"+game, nil)
-	if err != nil {
-		return nil, err
-	}
-	request.Close = true
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	switch response.StatusCode {
-	case http.StatusOK:
-		return io.ReadAll(response.Body)
-	case http.StatusNotFound:
-		return nil, fmt.Errorf("%s: %w: write the file again with overtime types", game, errUnknownGame)
-	}
-	return nil, fmt.Errorf("no types for the game %s: %s", game, response.Status)
 }

@@ -1,13 +1,14 @@
 package enums
 
 import (
-	"encoding/json"
 	"path/filepath"
-	"strings"
+	"reflect"
 	"testing"
+
+	"github.com/overtime-server/overtime/game/literals"
 )
 
-func TestResolve(t *testing.T) {
+func TestEnums(t *testing.T) {
 	p := module(t, map[string]string{
 		"rules/rules.go": `package rules
 			type Suit uint8
@@ -26,58 +27,23 @@ func TestResolve(t *testing.T) {
 			func deal(n int) (ID, rules.Suit) { return ID(n), rules.Suit(n) }
 			func main() { gold := Start; gold -= Price }`,
 	})
-	const plain = `export type Name = string; // main.Name
-export type Gold = number; // main.Gold
-export type Flags = number; // main.Flags
-export type Level = number; // main.Level
-export type ID = number; // main.ID
-export type Month = number; // time.Month
-`
-	const file = plain + `export type Phase = string; // main.Phase
-export type Suit2 = number; // example.com/my.game/rules.Suit
-`
-	const want = plain + `export type Phase = '' | 'lobby' | 'it\'s over';
-export type Suit2 = 0 | 1 | 2 | 9;
-`
-	if got := resolve(t, p, file); got != want {
-		t.Errorf("got\n%swant\n%s", got, strings.TrimPrefix(want, plain))
+	set := read(t, p)
+	want := map[string][]string{
+		"main.Phase":                     {"''", "'lobby'", `'it\'s over'`},
+		"example.com/my.game/rules.Suit": {"0", "1", "2", "9"},
 	}
-	for file, wanted := range map[string][]string{
-		"using __Suit_ = System.UInt32; // example.com/my.game/rules.Suit as Game.Suit\n" +
-			"using __Gold_ = System.Int32; // main.Gold as Game.Gold\n" +
-			"    // type Suit uint is example.com/my.game/rules.Suit\n    // type Gold int is main.Gold\n" +
-			"    // type Phase string is main.Phase\n": {
-			"using __Suit_ = Game.Suit;", "using __Gold_ = System.Int32;", "public enum Suit : uint", "Joker = 9,",
-			"public static class Phase", `public const string Over = "it's over";`,
-		},
-		"# type Suit int is example.com/my.game/rules.Suit\n# type Gold int is main.Gold\n" +
-			"\tvar prices: Dictionary[int, int] = {} # as Suit Gold\n": {
-			"const Suit := _Suit_\nenum _Suit_ {", "HEARTS = 2,", "\tvar prices: Dictionary[_Suit_, int] = {}\n",
-		},
-	} {
-		got := resolve(t, p, file)
-		for _, text := range wanted {
-			if !strings.Contains(got, text) {
-				t.Errorf("%s lacks %s", got, text)
-			}
-		}
+	if got := set.Unions(); !reflect.DeepEqual(got, want) {
+		t.Errorf("the enums are %q, want %q", got, want)
 	}
-	const contract = "{\n  \"format\": 1, \"a\": {\n \"go_type\": \"main.Phase\"\n}, " +
-		"\"b\": {\n \"go_type\": \"main.Gold\"\n}\n}\n"
-	var got struct {
-		A, B struct {
-			Enum      bool
-			Constants map[string]string
-		}
-		Enums map[string]map[string]string
+	gold := literals.Type{Members: []literals.Member{{Name: "Price", Literal: "5"}, {Name: "Start", Literal: "100"}}}
+	if got := set.Types["main.Gold"]; !reflect.DeepEqual(got, gold) || !set.Types["main.Flags"].Counted {
+		t.Errorf("the types are %v", set.Types)
 	}
-	err := json.Unmarshal([]byte(resolve(t, p, contract)), &got)
-	if a, b := got.A, got.B; err != nil || !a.Enum || a.Constants["Lobby"] != `"lobby"` ||
-		b.Enum || b.Constants["Price"] != "5" || got.Enums["main.Phase"] == nil || got.Enums["main.Gold"] != nil {
-		t.Errorf("the contract has %v (%v)", got, err)
+	if !set.Parsed || len(set.Sources) != 2 {
+		t.Errorf("the sources are %v", set.Sources)
 	}
 	p.Go.Dir = filepath.Join(p.Root, "missing")
-	if got, err := Resolve(t.Context(), p, []byte(file)); err == nil { // the file would lose its constants
-		t.Errorf("without the source, got\n%s", got)
+	if got, err := Read(t.Context(), p, nil); err == nil { // the file would lose its constants
+		t.Errorf("without the source, got %v", got)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game/literals"
 )
 
 // directive is the comment with which a game lets clients have a constant, or a block of them.
@@ -27,19 +28,16 @@ const directive = "overtime:show"
 // mistyped matches the comments that are meant as a directive, unlike a game's remarks on its overtime.
 var mistyped = regexp.MustCompile(`^//overtime:(?:show|[a-z]+$)`)
 
-// shown is a constant that clients get.
-type shown struct {
-	name  string
-	value any // a bool, a string, an int32, an int64, a uint64, a float32 or a float64
-}
+// word matches the words of a name, of which clients make their own.
+var word = regexp.MustCompile(`\p{Lu}*[\p{Ll}\p{Lo}\p{Nd}]+|\p{Lu}+`)
 
 // findShown returns the constants that the game's own packages show, in the order of their declarations.
-func findShown(list []project.Package) ([]shown, error) {
+func findShown(list []project.Package) ([]literals.Constant, error) {
 	e := &evaluator{list: map[string]project.Package{}, done: map[string]*types.Package{}, files: token.NewFileSet()}
 	for _, pkg := range list {
 		e.list[pkg.ImportPath] = pkg
 	}
-	var all []shown
+	var all []literals.Constant
 	byKey := map[string]*ast.Ident{}
 	for _, pkg := range list {
 		if !isOwn(pkg) {
@@ -60,7 +58,7 @@ func findShown(list []project.Package) ([]shown, error) {
 			if err != nil {
 				return nil, fmt.Errorf("%s: cannot show the constant %s: %w", e.files.Position(name.Pos()), name, err)
 			}
-			all = append(all, shown{name.Name, value})
+			all = append(all, literals.Constant{Name: name.Name, Value: value})
 		}
 	}
 	return all, nil
@@ -141,7 +139,7 @@ func isDirective(c *ast.Comment) bool {
 	return strings.TrimSpace(text) == directive
 }
 
-// value returns a constant in the type that shown describes.
+// value returns a constant in one of the types of a literals.Constant.
 func (e *evaluator) value(path, name string) (any, error) {
 	pkg, err := e.check(path)
 	if err != nil {

@@ -113,9 +113,6 @@ func (s *source) read(pkg project.Package) error {
 	return nil
 }
 
-// isEnum reports whether a type becomes an enum.
-func (s *source) isEnum(name string) bool { return union(s.constants[name]) != nil && !s.isOpen(name) }
-
 // isOpen reports whether a type probably has values besides its constants.
 func (s *source) isOpen(name string) bool {
 	return s.computed[name] || s.converted[name] && !s.counted[name]

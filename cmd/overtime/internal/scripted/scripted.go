@@ -13,6 +13,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
+	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/script"
 	"github.com/overtime-server/overtime/netcode"
 )
@@ -94,7 +95,7 @@ func asRuntime(status func() script.Status) func() cluster.RuntimeStatus {
 }
 
 // Literals is script.Program.Literals.
-func (g *Game) Literals() map[string]script.Literals { return g.program.Literals() }
+func (g *Game) Literals() map[string]literals.Set { return g.program.Literals() }
 
 // Resume makes a handler leave its breakpoint. It kills the engines, so that the handler runs again on a new one.
 func (g *Game) Resume() {

@@ -10,14 +10,15 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// Enable makes this process follow its Order, if it has one. Its arguments are cluster.Replay and cluster.ServeReplay,
-// since that package imports this one. Call it before the program runs.
+// Enable makes this process follow an Order in JSON, unless that is empty. The other arguments are cluster.Replay and
+// cluster.ServeReplay, since that package imports this one. Call it before the program runs.
 func Enable[Config, Report any](
+	order string,
 	replay func(context.Context, io.Reader, []game.Def) (Report, error),
 	serve func(ctx context.Context, file string, cfg Config, ready func(url string)) error,
 ) {
+	o, given, err := Parse(order)
 	adapt := func(ctx context.Context, config any) (context.Context, error) {
-		o, given, err := Read()
 		if err != nil || !given {
 			return ctx, err
 		}
@@ -37,13 +38,12 @@ func Enable[Config, Report any](
 		}
 		return o.adapt(ctx, cfg)
 	}
-	inside.Development = &inside.Tools{Adapt: adapt, Command: command}
+	inside.Development = &inside.Tools{Adapt: adapt, Command: o.command, Ordered: order != "", Literals: o.literals}
 }
 
 // command is inside.Tools.Command. The overtime command closes standard input to interrupt the program.
-func command(games []game.Def, signals chan<- os.Signal) []string {
-	o, ok, _ := Read() // serve reports an invalid order
-	if !ok || o.Command == nil {
+func (o *Order) command(games []game.Def, signals chan<- os.Signal) []string {
+	if o.Command == nil { // serve reports an invalid order
 		return nil
 	}
 	if o.Game != "" && !slices.ContainsFunc(games, func(g game.Def) bool { return g.Name == o.Game }) {

@@ -14,8 +14,8 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 )
 
-// variable is the environment variable with which overtime dev gives a program its Order, as JSON.
-const variable = "OVERTIME_DEV"
+// Variable is the environment variable with which overtime dev gives a program its Order, as JSON.
+const Variable = "OVERTIME_DEV"
 
 // Refused is the exit code of a program whose rules failed the rehearsal. It has said why.
 const Refused = 3
@@ -58,6 +58,8 @@ type Order struct {
 	Mute     string // written to standard output or error, it makes the command discard that stream until Unmute
 	Unmute   string
 
+	Literals string // URL that takes import paths as JSON, and answers with a literals.Set as a gob
+
 	ScriptModule string // for a game in TypeScript, the hash under which the command serves the module of all such games
 
 	Command []string // command of package cluster/server to run in place of a node, with its arguments
@@ -69,14 +71,13 @@ func (o *Order) Matches() string {
 	return filepath.Join(o.States, "matches", strconv.Itoa(int(o.Build)))
 }
 
-// Read returns the order that this process was given; ok is false if there is none.
-func Read() (o Order, ok bool, err error) {
-	text := os.Getenv(variable)
+// Parse reads the order that this process was given; ok is false if there is none.
+func Parse(text string) (o Order, ok bool, err error) {
 	if text == "" {
 		return o, false, nil
 	}
 	if err := json.Unmarshal([]byte(text), &o); err != nil {
-		return o, false, fmt.Errorf("%s: %w", variable, err)
+		return o, false, fmt.Errorf("%s: %w", Variable, err)
 	}
 	return o, true, nil
 }

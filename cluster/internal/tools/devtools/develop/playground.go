@@ -22,6 +22,7 @@ func playgroundRoutes(games []game.Def, look inside.Look, clock *Clock) []admin.
 	p := playground(games)
 	return append(timers{look, clock}.routes(),
 		admin.Op("listDevGames", "GET /_dev/games", http.StatusOK, "Describe the games", p.list),
+		admin.Op("getDevTypes", "GET /_dev/games/{game}/types/{lang}", http.StatusOK, "Generate types", p.types),
 		admin.Op("checkDevRoom", "POST /_dev/games/{game}/room", http.StatusOK, "Call Def.Room", p.room),
 	)
 }
@@ -45,7 +46,7 @@ type gameInfo struct {
 	Settings string            `json:"settings,omitempty"`      // the defaults, as JSON
 	Room     string            `json:"room_settings,omitempty"` // those of a room for which nothing is asked
 	Shown    map[string]string `json:"shown,omitempty"`         // see described
-	Contract string            `json:"contract"`                // the command adds the constants to this text
+	Contract string            `json:"contract"`                // as "types --lang json" prints it
 }
 
 // described is a match of package structs.
@@ -54,11 +55,12 @@ type described interface {
 	ShownPaths() map[string]string
 }
 
-func (p playground) list(*admin.Call, struct{}) (list gameList, _ error) {
+func (p playground) list(c *admin.Call, _ struct{}) (list gameList, _ error) {
 	for _, def := range p {
+		set, _ := inside.LiteralsOf(c, def) // while the source has an error, enums are plain numbers and texts
 		info := gameInfo{
 			Name: def.Name, Seats: def.WithDefaults().Seats, Named: def.Named != nil,
-			Rooms: def.Room != nil, Contract: string(contract.JSON(def)),
+			Rooms: def.Room != nil, Contract: string(contract.JSON(def, set)),
 		}
 		if def.Unstarted != nil {
 			m, _ := def.Unstarted(game.Setup{})

@@ -306,7 +306,10 @@ var rules = map[string]rule{
 		"cluster/internal/storage/store", "cluster/internal/storage/durable/history", "game", "game/journal", "game/loop",
 		"netcode/token",
 	}, not: []string{"net"}},
+	"cluster/internal/matches/marks": {own: []string{"cluster/internal/base/disk", "cluster/internal/matches/guard"},
+		not: []string{"net"}},
 	"cluster/internal/matches/failover": {own: []string{
+		"cluster/internal/matches/marks",
 		"cluster/internal/matches/balance", "cluster/internal/base/memory", "cluster/internal/matches/replaycost",
 		"cluster/internal/base/backoff", "cluster/internal/base/epoch",
 		"cluster/internal/matches/host", "cluster/internal/nodes/peers", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler",
@@ -456,7 +459,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "game/journal",
 	}},
 	"cluster": {own: []string{vocab, "cluster/internal/players/queuefile",
-
+		"cluster/internal/matches/marks",
 		"cluster/internal/operators/roster", "cluster/internal/operators/trail",
 		"cluster/internal/nodes/upgrade", "cluster/internal/players/diagnose", "cluster/internal/players/reports", "cluster/internal/storage/rehearsal",
 		"cluster/internal/base/memory", "cluster/internal/matches/replays",

@@ -141,5 +141,15 @@ func SyncFolder(dir string) error {
 	return errors.Join(err, d.Close())
 }
 
+// Identity returns a text that stays the same for a file that is never written, and differs for its copies. A snapshot
+// of the whole file system keeps it, and so may a copy with the same time on Windows.
+func Identity(path string) (string, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprint(inode(info), "-", info.ModTime().UnixNano()), nil
+}
+
 // Full reports whether an error says that there is no room, which may pass.
 func Full(err error) bool { return errors.Is(err, syscall.ENOSPC) || isFull(err) }

@@ -44,6 +44,13 @@ func owner(info os.FileInfo) (uid int, ok bool) {
 	return 0, false
 }
 
+func inode(info os.FileInfo) uint64 {
+	if s, ok := info.Sys().(*syscall.Stat_t); ok {
+		return uint64(s.Ino)
+	}
+	return 0
+}
+
 // keepOwner gives f the owner and group of another file, as far as this process may.
 func keepOwner(f *os.File, info os.FileInfo) {
 	if s, ok := info.Sys().(*syscall.Stat_t); ok && f.Chown(int(s.Uid), int(s.Gid)) != nil {

@@ -36,6 +36,8 @@ func release(f *os.File) { _ = f.Close() }
 
 func owner(os.FileInfo) (uid int, ok bool) { return 0, false }
 
+func inode(os.FileInfo) uint64 { return 0 }
+
 func keepOwner(*os.File, os.FileInfo) {}
 
 // MaxOpen is 0 here, because a node cannot replace a file that another process has open.

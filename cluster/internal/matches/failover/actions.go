@@ -6,6 +6,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/marks"
 )
 
 // runActions does what the guard says.
@@ -20,6 +21,7 @@ func (g *group) runActions() {
 func (g *group) shareList() {
 	l := g.guard.List()
 	g.since.Store(l.Since)
+	g.orphaned.Store(g.guard.Orphaned())
 	switch shared := g.members.Load(); {
 	case g.guard.Role() == guard.RoleNone:
 		g.members.Store(nil)
@@ -99,6 +101,8 @@ func (g *group) runAction(a *guard.Action) {
 		g.giveUp()
 	case guard.ActWatch:
 		g.keepLinks()
+	case guard.ActMark:
+		g.mark(a.Peer, marks.Mark{Epoch: a.Message.Epoch, Next: a.Message.Value})
 	}
 }
 

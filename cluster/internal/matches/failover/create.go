@@ -189,8 +189,8 @@ func (f *Failover) Resume(cfg loop.Config, core *loop.Core, o host.Origin) (*hos
 	})
 }
 
-// evict ends the group of a match in which this node has no part any more, or only waits as the witness of a dead
-// owner. It waits for that for up to a second.
+// evict ends the group of a match in which this node has no part any more, or only waits for an owner that it has
+// lost. It waits for that for up to a second.
 func (f *Failover) evict(match string) {
 	if g := f.get([]byte(match)); g != nil {
 		g.inbox.put(event{kind: eventEvict})

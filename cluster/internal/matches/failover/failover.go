@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/marks"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
@@ -29,6 +30,7 @@ type Config struct {
 	Scheduler *scheduler.Scheduler
 	Cork      *link.Cork     // of the links; may be nil
 	Memory    *memory.Budget // may be nil
+	Marks     *marks.Store   // nil without a data folder
 	Log       *slog.Logger
 
 	Volatile bool   // neither a data folder nor a store keeps a match that this node gives up
@@ -54,6 +56,7 @@ type Failover struct {
 
 	leaving atomic.Bool // Leave has been called
 	late    atomic.Bool // and has no time left to migrate another match
+	asking  atomic.Bool // see askForMarks
 
 	rivals map[*host.Match]time.Time // matches that run here, and since when the directory has each as another node's; owned by the caller of Maintain
 
@@ -98,6 +101,7 @@ func (f *Failover) Methods() []peers.Handler {
 		peers.Handle(snapshotMethod, f.handleSnapshot),
 		peers.Handle(reconnectingMethod, f.handleReconnecting),
 		peers.Handle(resignMethod, f.handleResign),
+		peers.Handle(marksMethod, f.handleMarks),
 	}
 }
 
@@ -106,6 +110,7 @@ func (f *Failover) Maintain() {
 	f.replaceDraining()
 	f.respread()
 	f.resolveDuplicates()
+	f.askForMarks()
 	if began := time.Now(); !began.Before(f.nextSweep) {
 		f.endOrphaned()
 		f.nextSweep = began.Add(100 * time.Since(began)) // a node may own 100,000 sleeping matches
@@ -222,7 +227,7 @@ func (f *Failover) Copies() int { return int(f.copies.Load()) }
 func (f *Failover) guardConfig(match string) guard.Config {
 	seed := fnv.New64a()
 	_, _ = seed.Write([]byte(f.self + match)) // never fails
-	c := guard.Config{Self: f.self, Match: match, Seed: seed.Sum64()}
+	c := guard.Config{Self: f.self, Match: match, Seed: seed.Sum64(), Marks: f.cfg.Marks != nil}
 	c.Await, c.Volatile = directory.DoubtFor.Milliseconds(), f.cfg.Volatile
 	if f.cfg.Available {
 		c.Pair, c.Last = guard.Available, guard.Available

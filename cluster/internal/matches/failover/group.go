@@ -33,6 +33,7 @@ type group struct {
 	members    atomic.Pointer[guard.List]   // that list; nil while this node has no part in the match
 	nextCheck  atomic.Int64                 // see checkInBackground
 	idle       atomic.Bool                  // it will never own the match again
+	orphaned   atomic.Bool                  // see guard.Orphaned
 	handedOver atomic.Pointer[handedOver]   // what this node stepped down for; nil: it did not, or has taken over again
 
 	turn sync.Mutex // guards the following; locked from the start, for the goroutine
@@ -67,6 +68,8 @@ type group struct {
 	unresponsiveTill map[string]int64 // owner: nodes that were offered and took no part, and until when they are left out
 	standbyBackoff   standbyBackoff   // owner: of those before
 	respreadPause    penalty          // owner: see pauseRespread
+	markedFor        string           // the standby that the last mark was for
+	marksWait        marksWait        // follower: what its owner has asked for
 	finished         bool             // the match is over: nothing more is done for it but answering
 	dispensable      bool             // the node is about to exit, and the match does not need it
 	retired          bool             // see Failover.retired
@@ -157,7 +160,12 @@ func (g *group) handle(now int64, e *event) {
 			g.f.malformed.Add(1)
 			return
 		}
+		g.confirmMark(e.from, g.out.Epoch)
 		g.guard.Receive(now, e.from, &g.out)
+	case eventMarked:
+		g.guard.Marked(now, e.tick)
+	case eventLegacy:
+		g.takeLegacy(now, e.tick, e.legacy)
 	case eventJournal:
 		g.replica(e.from, e.body)
 	case eventSnapshot:
@@ -196,7 +204,7 @@ func (g *group) handle(now int64, e *event) {
 		g.checkExit(e.check)
 	case eventEvict:
 		role := g.guard.Role()
-		g.evicted = role == guard.RoleNone ||
+		g.evicted = role == guard.RoleNone || g.guard.Orphaned() ||
 			role == guard.RoleWitness && g.f.peers.Status(g.guard.List().Owner) >= peers.Dead
 	case eventMove:
 		g.startMove(e.text, e.done)

@@ -24,6 +24,8 @@ type event struct {
 	check *exitCheck  // eventExitCheck
 	dump  chan string // eventDump
 	done  chan error
+
+	legacy *legacy // eventLegacy
 }
 
 type eventKind uint8
@@ -54,6 +56,8 @@ const (
 	eventSnapshotFailed                      // a snapshot did not reach a follower
 	eventModeChanged                         // the match has switched to differences, or back
 	eventCheckFailed                         // its Save and Load do not restore it
+	eventMarked                              // the mark of the epoch in tick is on the disk
+	eventLegacy                              // other nodes have answered about the owner of the epoch in tick
 	eventDump                                // a test wants a description of the group
 )
 

@@ -143,6 +143,9 @@ func (g *group) release(c *exitCheck) (done bool) {
 	case l.Witness != "" && !deserted: // the other two could outvote this node, until they have agreed to leave
 		g.guard.Shrink(g.now())
 		return false
+	case l.Witness == "" && l.Standby != "" && g.f.cfg.Marks != nil: // a standby that missed the end could inherit
+		g.guard.Shrink(g.now())
+		return false
 	case g.f.host.Parks(g.running):
 		g.running.Leave(host.Parked)
 		g.f.log.Info("match parked", "match", g.match, "epoch", l.Epoch)
@@ -240,6 +243,8 @@ func (g *group) needsThisNode(c *exitCheck) bool {
 		return g.running != nil && (!c.unmovable(g.running) || !g.release(c))
 	case role == guard.RoleLearner:
 		return !c.stays[l.Owner] && !exited(l.Owner) // the match may be on its way here
+	case g.marksWait != waitBriefly && g.guard.Orphaned(): // the owner's folder may be back in time
+		return true
 	case exited(l.Owner):
 		return !exited(other) // the two that are left vote on a failover
 	}

@@ -8,6 +8,7 @@ var (
 	snapshotMethod     = peers.Declare[[]byte, peers.Nothing]("snapshot")
 	reconnectingMethod = peers.Declare[peers.Nothing, int]("reconnecting")
 	resignMethod       = peers.Declare[resignation, bool]("resign")
+	marksMethod        = peers.Declare[[]orphan, []legacy]("marks")
 )
 
 // DrainMethod has a node begin to migrate its matches. It fails with vocab.ErrDraining if the node is stopping.

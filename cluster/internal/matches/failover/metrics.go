@@ -21,6 +21,9 @@ func (f *Failover) Count(c *vocab.ClusterCounters) {
 	c.Errors["duty_malformed"], c.Errors["duty_dropped"], c.Errors["duty_crowded"] = f.malformed.Load(), f.dropped.Load(), f.crowded.Load()
 	c.Errors["duty_laggard"] = f.slowStandbys.Load()
 	c.Errors["slow_starts"] = f.slowStarts.Load()
+	if f.cfg.Marks != nil {
+		c.Errors["standbys_barred"] = uint64(f.cfg.Marks.Barred())
+	}
 	c.Totals["rebalanced_matches"], c.Totals["rebalanced_standbys"] = f.rebalanced.Load(), f.rebalancedCopies.Load()
 	c.Errors["rebalance_failed"] = f.rebalanceFailures.Load()
 	for i := range f.replicas {

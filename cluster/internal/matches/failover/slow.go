@@ -26,7 +26,9 @@ func (g *group) dropSlowStandby() {
 	}
 	switch need := g.guard.Record().Need; {
 	case need == guard.NeedAnswer || need == guard.NeedMajority:
-		g.redirectPlayers(standby)
+		if g.guard.List().Witness != "" { // else the standby cannot take over, and the owner only waits for its mark
+			g.redirectPlayers(standby)
+		}
 		return
 	case delay < slowLimit || need != guard.NeedNothing && need != guard.NeedWitness: // it does not count yet, or is given up already
 		return

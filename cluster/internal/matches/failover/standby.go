@@ -18,10 +18,13 @@ type introduction struct {
 	Rollback uint32 `json:"rollback,omitempty"` // game.Def.OldestRollback of the owner
 
 	Mode replica.Mode `json:"mode,omitempty"`
+
+	Wait marksWait `json:"wait,omitempty"`
 }
 
 func (g *group) encodeOrigin() []byte {
-	b, _ := json.Marshal(introduction{g.config, g.rollback, g.mode}) // it was decoded, so it encodes
+	in := introduction{g.config, g.rollback, g.mode, g.f.marksWaitFor(g.running)}
+	b, _ := json.Marshal(in) // it was decoded, so it encodes
 	return b
 }
 
@@ -125,6 +128,7 @@ func (g *group) follow(from string, m *replica.Message) {
 		}
 		g.config, g.rollback = in.Origin, in.Rollback
 		g.mode = in.Mode
+		g.setMarksWait(in.Wait)
 	} else {
 		g.stepped = time.Now()
 	}

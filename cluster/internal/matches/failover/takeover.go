@@ -57,6 +57,7 @@ func (g *group) stepDown(a *guard.Action) {
 	if h == nil {
 		return
 	}
+	g.setMarksWait(g.f.marksWaitFor(h)) // until the new owner has introduced itself
 	if a.Why != guard.Moved || a.Record.Standby != g.f.self || !g.keepCopy(source) {
 		g.guard.Dropped(g.now())
 	}

@@ -46,6 +46,9 @@ const (
 	ActFail
 	// ActWatch: Peers has changed: keep links to exactly those.
 	ActWatch
+	// ActMark: sync to the disk that Message.Value follows the list of Message.Epoch, whose standby is Peer. Then call
+	// Marked. The mark is needed until Peer speaks in a later epoch. Owner, with Config.Marks.
+	ActMark
 )
 
 // Why is the reason of an ActStop or ActDrop.

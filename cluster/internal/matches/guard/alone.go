@@ -1,6 +1,7 @@
 package guard
 
-// Two nodes have no majority without the owner, and neither has the last one of three. What they do is a policy.
+// Two nodes have no majority without the owner, and neither has the last one of three. What they do is a policy,
+// unless the owner's disk comes back (pair.go).
 
 // promotePair lets the standby of two continue. Neither silence nor EOF proves that the owner died: one that hears nothing for a moment ends
 // the connection itself, and continues alone.

@@ -6,7 +6,7 @@ import "fmt"
 type Policy uint8
 
 const (
-	// Safe never risks two owners: two nodes do not survive the owner's death, and the last of three stops after
+	// Safe never risks two owners: the standby of two takes over only by Inherit, and the last of three stops after
 	// LostAfter (ActFail, close code 4000).
 	Safe Policy = iota
 	// Available continues and risks two versions of the match. Two nodes: the standby promotes itself when the owner's process
@@ -21,6 +21,7 @@ type Config struct {
 	Seed  uint64 // of the jitter between ballots; any number, different on every node
 	Pair  Policy // lists of two nodes
 	Last  Policy // the last one alive of three
+	Marks bool   // this node has a disk, on which it marks what it decides in a list of two; see ActMark
 
 	// Await is how much longer than LostAfter a witness without a majority waits for members that are only silent. The
 	// default is 0. With Volatile the owner and the standby wait too, because no disk keeps a match that they give up.

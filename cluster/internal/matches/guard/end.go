@@ -129,7 +129,7 @@ func (g *Guard) majorityLost(now int64) {
 		g.takeAlone(now)
 		return
 	}
-	if g.awaited < g.cfg.Await && g.awaits(role) {
+	if g.awaited < g.cfg.Await && g.awaits(role) || g.awaited < g.patience && g.Orphaned() {
 		g.awaited += g.cfg.LostAfter
 		return // and wait as long once more
 	}

@@ -17,7 +17,8 @@ func newModel(o modelOptions) *model {
 	for i := range 5 {
 		m.ids = append(m.ids, fmt.Sprintf("n%d", i))
 	}
-	cfg := Config{Match: "m", BackoffMin: 50, BackoffMax: 50, Lag: 100}
+	cfg := Config{Match: "m", BackoffMin: 50, BackoffMax: 50, Lag: 100, Marks: o.pair}
+	m.values.Of(Value{})
 	for i := range 5 {
 		cfg.Self = m.ids[i]
 		g, err := Join(cfg, List{})
@@ -47,7 +48,7 @@ func newModel(o modelOptions) *model {
 	return m
 }
 
-// begin brings up the first trio, without violations, and makes that the first state.
+// begin brings up the first trio or pair, without violations, and makes that the first state.
 func (m *model) begin(w world) {
 	violation, epochs := m.opt.violation, m.opt.epochs
 	m.opt.epochs = 2
@@ -62,8 +63,11 @@ func (m *model) begin(w world) {
 			})
 		}
 	}
-	n, _ := m.move(w, label{0, mkInput(inOffer, 1|2<<4)})
-	w = n
+	first := uint32(1 | 2<<4)
+	if m.opt.pair {
+		first = 1 | 15<<4
+	}
+	w, _ = m.move(w, label{0, mkInput(inOffer, first)})
 	all()
 	m.opt.epochs = epochs
 	for i := range w.n {
@@ -189,6 +193,18 @@ func (m *model) each(w world, f func(label, world)) {
 				try(i, mkInput(inDropped, 0))
 			}
 		}
+		if in, ok := m.nextOfMarks(w, g); ok {
+			try(i, in)
+		}
+		if m.opt.pair && g.armed(timerAwait) {
+			try(i, mkInput(inFire, uint32(timerAwait)))
+		}
+		if m.opt.ends && g.owning && w.dead == 0 {
+			try(i, mkInput(inEnd, 0))
+		}
+		if m.opt.wraps&skipsSync != 0 && g.marking() {
+			try(i, mkInput(inMarked, 0))
+		}
 		if log, ok := m.nextTake(n, h); ok {
 			try(i, mkInput(inTake, m.logs.Of(log)))
 		}
@@ -215,6 +231,9 @@ func (m *model) eachOwner(w world, i int, try func(int, input)) {
 		return
 	}
 	for _, a := range m.candidates(w, g, 0) {
+		if solo && m.opt.pair {
+			try(i, mkInput(inOffer, uint32(a|15<<4)))
+		}
 		if solo {
 			for _, b := range m.candidates(w, g, 1<<a) {
 				try(i, mkInput(inOffer, uint32(a|b<<4)))
@@ -314,6 +333,11 @@ func (m *model) move(w world, l label) (world, bool) {
 		h.edit().client = e
 		w.hist = m.hists.Of(*h.hist)
 		return w, true
+	case inSync:
+		g := m.nodes[w.n[l.node]].g
+		h.edit().marks[g.list.Epoch] = m.values.Of(g.vote)
+		w.hist = m.hists.Of(*h.hist)
+		return w, true
 	case inAckAfter:
 		return m.ackAfter(w, l.node, h.hist)
 	case inEnd:
@@ -336,7 +360,7 @@ func (m *model) move(w world, l label) (world, bool) {
 		}
 		was := m.nodes[w.n[l.node]].g.list.Epoch
 		w.n[l.node] = r.next
-		m.check(&h, l.node, m.nodes[r.next], was)
+		m.check(&h, w.dead, m.nodes[r.next], was)
 		for i := range r.effects {
 			e := &r.effects[i]
 			switch e.kind {

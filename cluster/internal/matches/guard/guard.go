@@ -18,6 +18,7 @@ const (
 // for concurrent use: one goroutine owns it.
 type Guard struct {
 	allowance int64 // see SetAllowance
+	patience  int64 // see SetPatience
 
 	cfg       Config
 	violation violation // always zero outside of this package's tests

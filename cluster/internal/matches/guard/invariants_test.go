@@ -20,10 +20,10 @@ func (r *histRef) edit() *hist {
 }
 
 // check is I1, and keeps the logs of the terms.
-func (m *model) check(h *histRef, node uint8, n *modelNode, was uint32) {
+func (m *model) check(h *histRef, dead uint8, n *modelNode, was uint32) {
 	l := n.g.list
 	if l.Epoch > 0 && l.Epoch != was {
-		if old := h.lists[l.Epoch]; old.Epoch > 0 && old != l {
+		if old := h.lists[l.Epoch]; old.Epoch > 0 && old != l && !missedHandover(&h.lists[l.Epoch-1], &old, &l, dead) {
 			m.failure = fmt.Sprintf("I1: two lists of epoch %d: %+v, %+v", l.Epoch, old, l)
 		}
 		if h.lists[l.Epoch] != l {
@@ -33,6 +33,14 @@ func (m *model) check(h *histRef, node uint8, n *modelNode, was uint32) {
 	if n.g.owning && len(n.log) > len(h.term[n.g.term]) {
 		h.edit().term[n.g.term] = n.log
 	}
+}
+
+// missedHandover is the one exception to I1: the owner of two has ended after a handover, and its standby has inherited
+// the match before it heard of that. Both lists have the same owner, and no other living member.
+func missedHandover(before, handed, inherited *List, dead uint8) bool {
+	ended := before.Owner != "" && dead>>(before.Owner[1]-'0')&1 == 1
+	return ended && !before.voted() && handed.Owner == before.Standby && handed.Standby == before.Owner &&
+		inherited.Owner == handed.Owner && inherited.Standby == ""
 }
 
 // started is I2 for a new term.

@@ -30,6 +30,8 @@ type model struct {
 	sets  modelcheck.Sets // of messages
 	hists modelcheck.Numbers[hist]
 	logs  modelcheck.Numbers[string]
+
+	values modelcheck.Numbers[Value] // of marks
 	modelcheck.Search[world, label]
 
 	nobody   uint32 // stands for a process that has ended
@@ -59,6 +61,8 @@ type modelOptions struct {
 	crashes   bool // in every state, the match must survive the crash of any one node
 	newborn   bool // begin before the first trio
 	steady    bool // nobody loses the link to a node that lives
+	pair      bool // begin with two members, whose owners mark their decisions
+	ends      bool // an owner's process may end, once per world
 }
 
 // plan is what an owner of a full list may do without need.
@@ -81,6 +85,9 @@ const (
 	clientTakes                  // a client takes frames of older epochs
 	startsAlone                  // a new match does not await its standby
 	dropsAtStop                  // an owner that has handed over keeps no copy
+	skipsSync                    // an owner acts on a mark that the disk does not have yet
+	skipsLock                    // marks are read while their owner lives
+	restores                     // marks are read from a backup, which lacks them
 )
 
 type modelNode struct {
@@ -100,6 +107,7 @@ type hist struct {
 	acked  [maxEpochs]string // by epoch: what players may have seen in it
 	start  [maxEpochs]string // by epoch: the log with which its owner started a term; "-" not yet
 	term   [maxEpochs]string // by term: its owner's log
+	marks  [maxEpochs]uint32 // by epoch: the number of the value on its owner's disk; 0 is the zero Value
 	client uint32
 }
 
@@ -134,6 +142,9 @@ const (
 	inClient
 	inEnd  // the process ends
 	inGone // it is known that another one has
+	inSync
+	inMarked
+	inInherit
 )
 
 // offerNobody is the argument of an inOffer after which the owner does without a witness.
@@ -342,6 +353,10 @@ func (m *model) feed(n *modelNode, in input) {
 		g.Dropped(0)
 	case inGone:
 		g.Down(0, m.ids[arg], Gone)
+	case inMarked:
+		g.Marked(0, g.list.Epoch)
+	case inInherit:
+		g.Inherit(0, g.list.Epoch, m.values.All[arg])
 	case inTake:
 		n.log = m.logs.All[arg]
 		g.Held(0, g.list.Since, uint32(len(n.log)), 0)

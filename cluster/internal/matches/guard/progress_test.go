@@ -58,6 +58,9 @@ func (m *model) fair(w world, round int) world {
 			if dead != "" && m.ids[i] != dead {
 				step(i, mkInput(inGone, uint32(dead[1]-'0')))
 			}
+			if in, ok := m.nextOfMarks(w, m.nodes[w.n[i]].g); ok {
+				step(i, in)
+			}
 			n := m.nodes[w.n[i]]
 			if log, ok := m.nextTake(n, &m.hists.All[w.hist]); ok && n.g.list.Owner != dead {
 				step(i, mkInput(inTake, m.logs.Of(log)))

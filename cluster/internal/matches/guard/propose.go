@@ -10,7 +10,7 @@ type votes struct {
 	vote            Value  // what it voted for
 	mute            bool   // votes of this epoch were forgotten with a tombstone: cast none
 
-	sealed  bool     // owner: proposed a value of its own in this epoch, and releases nothing more in it
+	sealed  bool     // owner: proposed or marks a value of its own in this epoch, and releases nothing more in it
 	rival   bool     // owner: the standby asks in this epoch, and acknowledges nothing more in it
 	frozen  bool     // standby: asked in this epoch, and acknowledges and takes nothing more in it
 	shrinks bool     // owner: wants to be alone in the next epoch, see Shrink
@@ -23,7 +23,7 @@ type votes struct {
 
 	// Without a majority, see alone.go.
 	unsafe  bool  // continued by policy, without a vote
-	awaited int64 // ms of Config.Await that are used up
+	awaited int64 // ms of Config.Await, or of the patience, that are used up
 }
 
 type phase uint8
@@ -54,8 +54,8 @@ func (g *Guard) pursue(now int64) {
 	case g.owning:
 		v, ok := g.want()
 		if !g.list.voted() {
-			if ok {
-				g.decide(now, v)
+			if ok && !g.marking() {
+				g.decideAlone(now, v)
 			}
 		} else if ok || g.move.stage == moveAt || g.prop.phase != idle {
 			g.ballot(now, v, ok)

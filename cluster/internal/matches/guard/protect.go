@@ -76,9 +76,9 @@ func (g *Guard) relay(now int64, old *List) {
 }
 
 // Abdicate says that the match could not be started after ActOwn. The standby then takes it over. It reports false, and
-// does nothing, if there is no standby. Owner.
+// does nothing, if there is no standby or the next list is settled already. Owner.
 func (g *Guard) Abdicate(now int64) bool {
-	if !g.owning || g.over || g.list.Standby == "" {
+	if !g.owning || g.over || g.list.Standby == "" || g.marking() {
 		return false
 	}
 	if g.list.voted() {

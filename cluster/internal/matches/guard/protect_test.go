@@ -15,8 +15,9 @@ func (m *model) crashes(w world) string {
 	}
 	for i := range m.opt.nodes {
 		g := m.nodes[w.n[i]].g
-		if g.owning && (!promised || g.pairs || g.list.Standby != "" && !g.list.voted()) {
-			continue // nobody has seen the match, or it has only two nodes
+		onlyTwo := g.pairs || g.list.Standby != "" && !g.list.voted()
+		if g.owning && (!promised || onlyTwo && !m.opt.pair) {
+			continue // nobody has seen the match, or it has only two nodes and no marks
 		}
 		after := w
 		after.msgs = m.sets.Of(slices.DeleteFunc(slices.Clone(m.sets.All[w.msgs]), func(id uint32) bool {

@@ -9,7 +9,7 @@ var kindNames = [...]string{"?", "enlist", "enlisted", "prepare", "promise", "pr
 	"ack", "probe", "alive", "dismiss", "ended", "refuse", "is on record"}
 
 var actNames = [...]string{"?", "send", "release", "hold", "OWN", "STOP", "follow", "drop", "feed", "unfeed", "need", "publish",
-	"move ready", "freeze", "thaw", "move failed", "FAIL", "watch"}
+	"move ready", "freeze", "thaw", "move failed", "FAIL", "watch", "mark"}
 
 func showList(o, s, w string) string { return fmt.Sprintf("[%s %s %s]", o, s, w) }
 
@@ -88,6 +88,13 @@ func (m *model) showLabel(l label) string {
 		return who + "acknowledges as the standby that it was"
 	case inEnd:
 		return who + "ENDS"
+	case inSync:
+		return who + "syncs its mark"
+	case inMarked:
+		return who + "acts on its mark"
+	case inInherit:
+		v := m.values.All[arg]
+		return who + "hears that the owner has ended, with the mark " + showList(v.Owner, v.Standby, v.Witness)
 	case inGone:
 		return who + "learns that n" + string(rune('0'+arg)) + " has ended"
 	}

@@ -18,4 +18,6 @@ const (
 
 	namesEarly // a new standby is named before it holds what was released
 	noRelay    // a standby does not pass the next list on
+
+	marksOnlyAlone // the owner of two marks no list that has a standby
 )

@@ -20,6 +20,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/marks"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 )
 
@@ -135,7 +136,10 @@ func (w *DiskWorld) Backup(data string) string {
 // Crash kills nodes at the same moment, and returns their data folders as kill -9 leaves them.
 func (w *DiskWorld) Crash(nodes ...*Node) (data []string) {
 	for _, n := range nodes {
-		data = append(data, w.Backup(n.Config.Data))
+		dir := w.Backup(n.Config.Data)
+		// With the anchor, the copy is the same folder. A single node has none.
+		_ = os.Rename(filepath.Join(n.Config.Data, marks.Anchor), filepath.Join(dir, marks.Anchor))
+		data = append(data, dir)
 	}
 	for _, n := range nodes {
 		w.Kill(n)

@@ -18,7 +18,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
-	"github.com/overtime-server/overtime/cluster/internal/storage/rehearsal"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -116,7 +115,8 @@ type Config struct {
 	Bots int
 
 	// Data is the data folder, for the node's signing key, match results and other persistent data. Only one process
-	// can use it at a time. If it is empty, none of these are stored.
+	// can use it at a time. If it is empty, none of these are stored. Package server then uses ./data on a single node
+	// whose games need it; Start and Run choose no folder.
 	Data string
 
 	// Durable saves running matches in Data, which it requires, so that they survive a restart and can sleep. See
@@ -174,6 +174,9 @@ type Config struct {
 	// Store is the database for players' progress: a postgres:// URL, the path of an SQLite file, or "off". The program
 	// must import the driver, and a cluster requires PostgreSQL. On a single node that has the SQLite driver, the
 	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See DATABASE.md.
+	//
+	// A node that lacks the store or the data folder for anything that is declared, such as Def.Saves, does not start
+	// unless Store is "off".
 	Store string
 
 	// NewStore lets a node start on an empty Store although players.db in Data has players. It is needed only once.
@@ -572,8 +575,5 @@ func (c *Config) warn() {
 		if is {
 			c.Log.Warn(text)
 		}
-	}
-	for _, text := range rehearsal.SharedSaveLosses(c.Games) {
-		c.Log.Warn(text)
 	}
 }

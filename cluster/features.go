@@ -1,17 +1,21 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
+	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
-	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
-// This file finds the declared features that are off, for the log, GET /v1/problems and check-matches.
+// This file compares what a program declares with what its node can store. A node that lacks anything does not start.
+// With --store off, or after a reload, it names the features that are off in its log and in GET /v1/problems.
 
 // A feature is something that a program or its files can declare, and what that needs.
 type feature struct {
@@ -22,8 +26,8 @@ type feature struct {
 	store, data bool // it needs a store, and a data folder
 }
 
-// features lists all that needs a store or a data folder. It leaves out what keeps a node from starting instead, such
-// as Def.Worlds, and what only adjusts a listed feature, such as Def.OpenReplays.
+// features lists those that are declared. It leaves out Def.Worlds, which cannot be off, and what
+// only adjusts a listed feature, such as Def.OpenReplays.
 func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 	const none, unrecorded = "has no effect", "records no match"
 	list := []feature{
@@ -58,31 +62,78 @@ func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
 	if queues.Other != nil {
 		addQueue("*", *queues.Other)
 	}
-	return list
+	return slices.DeleteFunc(list, func(f feature) bool { return !f.declared })
 }
 
-// featuresOff has a sentence for each thing that a declared feature lacks.
-func featuresOff(features []feature, has inside.Means) (lines []string) {
+func (c *Config) storeIsOff() bool { return strings.EqualFold(c.Store, "off") }
+
+// lacking returns the features that lack a store, and those that lack a data folder.
+func (c *Config) lacking(features []feature) (noStore, noData []feature) {
 	for _, f := range features {
-		if !f.declared {
-			continue
+		if f.store && store.Choose(c.Store, c.Data, c.Gossip != "") == "" {
+			noStore = append(noStore, f)
 		}
-		lacks := func(what string) { lines = append(lines, f.name+" "+f.effect+": it needs "+what) }
-		if f.store && !has.Store {
-			lacks("a store, which takes " + storeNeeds())
+		if f.data && c.Data == "" && c.devReplays == "" {
+			noData = append(noData, f)
 		}
-		if f.data && !has.Data {
-			lacks("a data folder (--data)")
+	}
+	return noStore, noData
+}
+
+// storeRemedy says how a node without a store gets one.
+func (c *Config) storeRemedy() string {
+	const driver = `add the import _ "modernc.org/sqlite" to main.go and run "go mod tidy"`
+	switch {
+	case c.storeIsOff():
+		return "remove --store off"
+	case c.Gossip != "" && c.devURL == "":
+		return "in a cluster, give --store with a postgres:// URL"
+	case store.HasSQLite():
+		return "give --data DIR or --store DATABASE"
+	case c.Data == "" && c.devURL == "":
+		return driver + ", and give --data DIR"
+	}
+	return driver
+}
+
+// checkFeatures says what to add before a node can start.
+func (c *Config) checkFeatures(features []feature) error {
+	if c.storeIsOff() {
+		return nil
+	}
+	lacks := func(list []feature, what, remedy string) error {
+		if len(list) == 0 {
+			return nil
 		}
+		var names []string
+		for _, f := range list {
+			names = append(names, f.name)
+		}
+		return fmt.Errorf("there is no %s for %s: %s (--store off starts without it)", what,
+			strings.Join(names, ", "), remedy)
+	}
+	noStore, noData := c.lacking(features)
+	return errors.Join(lacks(noStore, "store", c.storeRemedy()), lacks(noData, "data folder", "give --data DIR"))
+}
+
+// featuresOff has a sentence for each thing that a feature lacks.
+func (c *Config) featuresOff(features []feature) (lines []string) {
+	noStore, noData := c.lacking(features)
+	for _, f := range noStore {
+		lines = append(lines, f.name+" "+f.effect+": it needs a store; "+c.storeRemedy())
+	}
+	for _, f := range noData {
+		lines = append(lines, f.name+" "+f.effect+": it needs a data folder (--data)")
 	}
 	return lines
 }
 
-// featuresOff returns those of this node as it is now.
-func (n *Node) featuresOff() []string {
-	has := inside.Means{Store: n.progress != nil, Data: n.cfg.Data != "" || n.cfg.devReplays != ""}
-	return featuresOff(n.cfg.features(n.queues.Load().Rules, len(n.playerSettings.Load().Boards) > 0), has)
+// features returns those of this node as it is now.
+func (n *Node) features() []feature {
+	return n.cfg.features(n.queues.Load().Rules, len(n.playerSettings.Load().Boards) > 0)
 }
+
+func (n *Node) featuresOff() []string { return n.cfg.featuresOff(n.features()) }
 
 // logFeaturesOff logs those that are off, unless they already were. The node's files can be reloaded.
 func (n *Node) logFeaturesOff() {
@@ -95,11 +146,9 @@ func (n *Node) logFeaturesOff() {
 	n.loggedOff = lines
 }
 
-// predictFeaturesOff is inside.FeaturesOff.
-func (c Config) predictFeaturesOff(has inside.Means) []string {
-	c.clean()
+// readFeatures returns the features of a node that has not started, and says which files it could not read.
+func (c *Config) readFeatures() (features []feature, unread []string) {
 	var queues matchmaker.Rules
-	var unread []string
 	if c.Queues != "" {
 		file, err := text.Read(c.Queues)
 		if err == nil {
@@ -112,8 +161,39 @@ func (c Config) predictFeaturesOff(has inside.Means) []string {
 	hasBoards := len(c.Boards) > 0
 	if settings, err := c.readPlayers(new(signin.KeyCache)); err == nil {
 		hasBoards = len(settings.Boards) > 0
-	} else if !has.Store {
+	} else if store.Choose(c.Store, c.Data, c.Gossip != "") == "" {
 		unread = append(unread, fmt.Sprintf("the features in --players are not checked: %v", err))
 	}
-	return append(featuresOff(c.features(queues, hasBoards), has), unread...)
+	return c.features(queues, hasBoards), unread
+}
+
+// wantsData is inside.WantsData.
+func (c Config) wantsData() string {
+	c.clean()
+	if c.Data != "" || c.Gossip != "" || c.storeIsOff() {
+		return ""
+	}
+	for _, path := range []*string{&c.Queues, &c.Players} {
+		if info, err := os.Stat(*path); err == nil && !info.Mode().IsRegular() {
+			*path = "" // a pipe can be read only once, and the node needs it
+		}
+	}
+	features, _ := c.readFeatures() // the node reports its files
+	for _, f := range features {
+		// A store is of no use to guests if each start has a new signing key.
+		if f.data || c.Store == "" || c.SecretFile == "" {
+			return f.name
+		}
+	}
+	return ""
+}
+
+// predictStart is inside.PredictStart.
+func (c Config) predictStart() (notes []string, err error) {
+	c.clean()
+	features, unread := c.readFeatures()
+	if err := errors.Join(c.checkFeatures(features), checkSharedSaves(c.Games)); err != nil {
+		return unread, err
+	}
+	return append(c.featuresOff(features), unread...), nil
 }

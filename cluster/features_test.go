@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,7 +17,9 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/game/tag"
+	"github.com/overtime-server/overtime/netcode/token"
 )
 
 func problemTexts(t *testing.T, n *cluster.Node) (texts []string) {
@@ -38,48 +41,84 @@ func writeQueues(t *testing.T, path, queues string) {
 	}
 }
 
-func TestFeaturesThatAreOffAreNamed(t *testing.T) {
+func TestDeclaredFeaturesNeedTheirStorage(t *testing.T) {
 	t.Parallel()
 	def := tag.Game()
 	def.Replays = true
 	def.Saves, def.Grants = true, []game.GrantKind{{Name: "gold"}}
-	data, queues := t.TempDir(), filepath.Join(t.TempDir(), "queues.json")
+	queues, secret := filepath.Join(t.TempDir(), "queues.json"), filepath.Join(t.TempDir(), "secret")
 	writeQueues(t, queues, `"duel": {"rating": "round"}, "casual": {"rating": "none"}, "*": {"replay": true}`)
-
+	if err := os.WriteFile(secret, []byte(token.GenerateKey().Line()), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	needStore := []string{"Def.Saves", "Def.Grants", "Config.OnResult", "Config.OnDelete", "Config.Boards",
 		"--guest-expiry", `"rating" of queue duel`}
 	needData := []string{"Def.Replays", `"replay" of queue *`}
-	for _, step := range []struct {
-		has  inside.Means
-		want []string
+	both := slices.Concat(needStore, needData)
+	for name, step := range map[string]struct {
+		data, store, gossip string
+		lacking             []string
+		remedy              string // "": the node starts
 	}{
-		{inside.Means{}, slices.Concat(needStore, needData)},
-		{inside.Means{Store: true, Data: true}, nil},
+		"nothing":      {lacking: both, remedy: "give --data DIR or --store"},
+		"only a store": {store: filepath.Join(t.TempDir(), "a.db"), lacking: needData, remedy: "give --data DIR"},
+		"a cluster":    {data: t.TempDir(), gossip: "127.0.0.1:0", lacking: needStore, remedy: "postgres://"},
+		"off":          {store: "off", lacking: both},
+		"a folder":     {data: t.TempDir()},
 	} {
 		log := logtest.New(t)
-		var predicted []string
-		n := nodetest.Start(t, func(c *cluster.Config) {
-			c.Games, c.Queues = []game.Def{def}, queues
-			c.Log, c.ConfirmFormat = log.Logger(), int(journal.Previous) // nothing waits for a confirmation
-			c.GuestExpiry, c.Boards = 48*time.Hour, map[string]cluster.Board{"laps": {}}
-			c.OnResult = func(cluster.Result, *cluster.Writes) {}
-			c.OnDelete = func(context.Context, *cluster.Node, []string) error { return nil }
-			if step.has.Data {
-				c.Data = data
-			}
-			predicted = inside.FeaturesOff(c, step.has)
-		})
-		logged, listed := log.Count(": it needs "), problemTexts(t, n)
-		slices.Sort(predicted)
-		if len(listed) != len(step.want) || logged != len(listed) || !slices.Equal(listed, predicted) {
-			t.Errorf("%+v: %d are logged, and the problems are %q; predicted: %q", step.has, logged, listed, predicted)
+		cfg := cluster.Config{
+			Games: []game.Def{def}, Queues: queues, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: log.Logger(),
+			Data: step.data, Store: step.store, Gossip: step.gossip, SecretFile: secret,
+			ConfirmFormat: int(journal.Previous), // nothing waits for a confirmation
+			GuestExpiry:   48 * time.Hour, Boards: map[string]cluster.Board{"laps": {}},
+			OnResult: func(cluster.Result, *cluster.Writes) {},
+			OnDelete: func(context.Context, *cluster.Node, []string) error { return nil },
 		}
-		for _, name := range step.want {
-			if !slices.ContainsFunc(listed, func(text string) bool { return strings.HasPrefix(text, name) }) {
-				t.Errorf("%+v: %s is not named", step.has, name)
+		notes, predicted := inside.PredictStart(&cfg)
+		n, err := nodetest.Net.Start(cfg)
+		said := fmt.Sprint(err)
+		if said != fmt.Sprint(predicted) || (err == nil) != (step.remedy == "") || !strings.Contains(said, step.remedy) {
+			t.Errorf("%s: the start has the error %v; predicted: %v", name, err, predicted)
+		}
+		if err == nil {
+			listed := problemTexts(t, n)
+			slices.Sort(notes)
+			if logged := log.Count(": it needs "); logged != len(step.lacking) || !slices.Equal(listed, notes) {
+				t.Errorf("%s: %d are logged, and the problems are %q; predicted: %q", name, logged, listed, notes)
+			}
+			said = strings.Join(listed, "\n")
+			nodetest.Stop(t, n)
+		}
+		for _, feature := range both {
+			if strings.Contains(said, feature) != slices.Contains(step.lacking, feature) {
+				t.Errorf("%s: wrong about %s: %s", name, feature, said)
 			}
 		}
-		nodetest.Stop(t, n)
+	}
+}
+
+type keeper[T any] struct {
+	Open bool `show:"all"`
+	Save T
+}
+
+func keeping[T any](name string) game.Def {
+	return structs.Rules[keeper[T]]{
+		Def:      game.Def{Name: name, Version: 1, Saves: true, SaveName: "hero"},
+		Handlers: []structs.Handler[keeper[T]]{structs.PlayerSave(func(m *keeper[T], _ uint32) *T { return &m.Save })},
+	}.Game()
+}
+
+func TestSharedSaveNeedsOneType(t *testing.T) {
+	cfg := cluster.Config{Data: t.TempDir(), Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+		Games: []game.Def{keeping[struct{ Gold, Pets int }]("town"), keeping[struct{ Gold int }]("arena")}}
+	_, predicted := inside.PredictStart(&cfg)
+	_, err := nodetest.Net.Start(cfg)
+	for _, err := range []error{predicted, err} {
+		if !strings.HasPrefix(fmt.Sprint(err), "game arena shares its saves with town, but its type lacks Pets") {
+			t.Errorf("got %v", err)
+		}
 	}
 }
 

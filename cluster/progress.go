@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
@@ -191,25 +190,16 @@ func (n *Node) writes(r *progress.Round) store.Result {
 	return w.result
 }
 
-// storeNeeds says what a node without a store lacks.
-func storeNeeds() string {
-	const flags = "--store or, on a single node, --data"
-	if store.HasSQLite() {
-		return flags
-	}
-	return "a database driver, and " + flags
-}
-
 // openProgress returns nil if the node has no store.
 func (n *Node) openProgress() (*progress.Service, error) {
 	c := &n.cfg
 	address := store.Choose(c.Store, c.Data, c.Gossip != "")
 	switch {
-	case strings.EqualFold(c.Store, "off"):
+	case c.storeIsOff():
 		return nil, nil
 	case address == "":
 		if c.Players != "" { // its queues are rated by default
-			c.Log.Info("player progress is not stored: it requires " + storeNeeds())
+			c.Log.Info("player progress is not stored: " + c.storeRemedy())
 		}
 		return nil, nil
 	case c.Gossip != "" && !store.IsPostgres(address) && !c.env.SharedFile:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/saves"
+	"github.com/overtime-server/overtime/cluster/internal/storage/rehearsal"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -81,7 +82,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 	return n.progress.Saves.SaveLimit(name)
 }
 
-// checkSharedSaves reports games that share saves which one of them could not load.
+// checkSharedSaves reports games that share saves which one of them could not load, or would not keep whole.
 func checkSharedSaves(games []game.Def) error {
 	for _, a := range games {
 		for _, b := range games {
@@ -89,6 +90,9 @@ func checkSharedSaves(games []game.Def) error {
 				return fmt.Errorf("game %s shares its saves with %s, so it needs Def.LargeSaves too", b.Name, a.Name)
 			}
 		}
+	}
+	if losses := rehearsal.SharedSaveLosses(games); len(losses) > 0 {
+		return errors.New(losses[0])
 	}
 	return nil
 }

@@ -51,27 +51,38 @@ func checkMatches(c *Call) error {
 	if err != nil {
 		return err
 	}
-	has := inside.Means{Store: store.Choose(cfg.Store, cfg.Data, cfg.Gossip != "") != "", Data: cfg.Data != ""}
+	notes, refusal := predictStart(cfg)
 	_, err = os.Stat(cfg.Data)
 	if errors.Is(err, os.ErrNotExist) && cfg.Store != "" && cfg.Data == c.program.Config.Data {
 		cfg.Data = "" // it is only the game's default, and this is not a node's machine
 	}
 	report, err := rehearse(c.Context, cfg)
 	if err != nil {
-		return err
+		return errors.Join(refusal, err)
 	}
 	for _, line := range report.Lines() {
 		fmt.Fprintln(c.Stdout, escapeControls(line))
 	}
-	for _, line := range inside.FeaturesOff(&cfg, has) { // no warnings, since --strict is about the stored data
+	for _, line := range notes { // no warnings, since --strict is about the stored data
 		fmt.Fprintln(c.Stdout, escapeControls("note: "+line))
 	}
 	verdict, err := report.Verdict(*strict)
-	if err != nil {
+	if err = errors.Join(refusal, err); err != nil {
 		return Failure(err)
 	}
 	_, err = fmt.Fprintln(c.Stdout, verdict)
 	return err
+}
+
+// predictStart is inside.PredictStart for a node that the serve command starts.
+func predictStart(cfg cluster.Config) (notes []string, err error) {
+	if inside.WantsData(&cfg) != "" {
+		cfg.Data = defaultData
+	}
+	if notes, err = inside.PredictStart(&cfg); err != nil {
+		err = fmt.Errorf("a node with these flags would not start: %w", err)
+	}
+	return notes, err
 }
 
 // checkConstants fails if an enum has been renumbered since the versions that some files of "types" describe.

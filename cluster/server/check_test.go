@@ -29,3 +29,14 @@ func TestCheckMatchesNamesFeaturesThatAreOff(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckMatchesNamesANodeThatWouldNotStart(t *testing.T) {
+	def := tag.Game()
+	def.Saves = true
+	p := Program{Config: cluster.Config{Games: []game.Def{def}}}
+	var out bytes.Buffer
+	code := p.Run(Process{Stdout: &out, Stderr: &out}, []string{"check-matches", "--data", t.TempDir(), "--gossip=:1"})
+	if code != exitFailure || !strings.Contains(out.String(), "would not start: there is no store for Def.Saves") {
+		t.Errorf("exit code %d:\n%s", code, &out)
+	}
+}

@@ -174,7 +174,8 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 
 func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Data, "data", o.Data,
-		"`DIR` for the signing key, running matches, results and players' progress; without it nothing is stored")
+		"`DIR` for the signing key, running matches, results and players' progress; "+
+			"by default ./data on a single node whose games need it, and else none")
 	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
 		"after an upgrade, use match format `N` and its SQL schema, "+
 			"which rules out going back to releases without them")

@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"context"
+	"errors"
 	"flag"
 	"io"
 	"net/http"
@@ -12,10 +13,12 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/game/tag"
+	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // Without a command, a game's program serves. Its own flags keep their values, and its own commands are not run.
@@ -41,6 +44,43 @@ func TestServeWithOwnFlags(t *testing.T) {
 	code := p.Run(process, []string{"--log-level=warn", "--log-format=json"})
 	if code != exitOK || atSetup != "live" || atStart != "live" || strings.Count(log.String(), "OVERTIME_DATAB") != 1 {
 		t.Errorf("exit code %d, flag %q and %q, log:\n%s", code, atSetup, atStart, log.String())
+	}
+}
+
+func TestServeChoosesADataFolder(t *testing.T) {
+	saving := tag.Game()
+	saving.Saves = true
+	for _, c := range []struct {
+		def         game.Def
+		flags, want string
+	}{
+		{tag.Game(), "", ""},
+		{tag.Game(), "--queues rated.json", "data"},
+		{saving, "", "data"},
+		{saving, "--durable=false", "data"},
+		{saving, "--data other", "other"},
+		{saving, "--store off", ""},
+		{saving, "--store a.db", "data"},
+		{saving, "--store a.db --secret-file secret", ""},
+	} {
+		t.Chdir(t.TempDir())
+		if err := errors.Join(os.WriteFile("secret", []byte(token.GenerateKey().Line()), 0o600),
+			os.WriteFile("rated.json", []byte(`{"queues": {"duel": {"rating": "round"}}}`), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		signals := make(chan os.Signal, 1)
+		var got cluster.Config
+		p := Program{Config: cluster.Config{Games: []game.Def{c.def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+			OnStart: func(n *cluster.Node) {
+				_, cfg := inside.PartsOf(n)
+				got = *cfg.(*cluster.Config)
+				signals <- syscall.SIGTERM
+			}}}
+		var log bytes.Buffer
+		code := p.Run(Process{Stderr: &log, Signals: signals}, strings.Fields(c.flags))
+		if code != exitOK || got.Data != c.want || got.Durable != (c.want != "" && c.flags != "--durable=false") {
+			t.Errorf("%q: exit code %d, folder %q, durable %t:\n%s", c.flags, code, got.Data, got.Durable, &log)
+		}
 	}
 }
 

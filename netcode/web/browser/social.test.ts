@@ -34,6 +34,7 @@ async function rating(page: Page): Promise<[number, number]> {
 
 test('two players meet by code, play ranked through a failover, and count once', { skip: !store }, async (t) => {
   Object.assign(process.env, {
+    OVERTIME_DATA: 'data', // for the replays of the queues; each node has a working directory of its own
     OVERTIME_STORE: store,
     OVERTIME_PLAYERS: repo('game/arena/ranked/players.json'),
     OVERTIME_QUEUES: repo('game/arena/ranked/queues.json'),

@@ -26,6 +26,7 @@ const progress = (page: Page) => page.evaluate(() => {
 test('the replay of a ranked match has every tick, although its owner was killed', async (t) => {
   Object.assign(process.env, {
     OVERTIME_DATA: 'data', // each node has a working directory of its own
+    OVERTIME_STORE: 'off', // nobody needs to be rated
     OVERTIME_PLAYERS: repo('game/arena/ranked/players.json'),
     OVERTIME_QUEUES: repo('game/arena/ranked/queues.json'),
   });

@@ -15,6 +15,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store/storetest"
 	"github.com/overtime-server/overtime/cluster/server"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -22,7 +23,7 @@ import (
 func command(t *testing.T, args ...string) string {
 	t.Helper()
 	var out strings.Builder
-	program := &server.Program{Name: "visits", Config: complete(cluster.Config{})}
+	program := &server.Program{Name: "visits", Config: cluster.Config{Games: []game.Def{visitsGame()}}}
 	if code := program.Run(server.Process{Stdout: &out, Stderr: &out}, args); code != 0 {
 		t.Fatalf("%s: exit code %d: %s", args[0], code, &out)
 	}

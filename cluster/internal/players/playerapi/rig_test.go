@@ -105,6 +105,9 @@ func complete(cfg cluster.Config) cluster.Config {
 	if cfg.Games == nil {
 		cfg.Games = []game.Def{visitsGame()}
 	}
+	if cfg.Store == "" && (cfg.Data == "" || cfg.Gossip != "") {
+		cfg.Store = "off"
+	}
 	cfg.Listen, cfg.Admin, cfg.EmptyAfter = "127.0.0.1:0", "127.0.0.1:0", time.Hour
 	return cfg
 }

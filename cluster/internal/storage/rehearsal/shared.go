@@ -30,7 +30,7 @@ func SharedSaveLosses(games []game.Def) (lines []string) {
 			}
 			if lost := reader.SaveLacks(writer.SaveType()); lost != nil {
 				lines = append(lines, fmt.Sprintf("game %s shares its saves with %s, but its type lacks %s, which its "+
-					"players lose: give both games one type of save", b.Name, a.Name, strings.Join(lost, ", ")))
+					"players would lose: give both games one type of save", b.Name, a.Name, strings.Join(lost, ", ")))
 			}
 		}
 	}

@@ -30,14 +30,12 @@ var (
 	EnvironmentOf func(config any) *Environment
 	// PartsOf returns the parts of a *cluster.Node, and its *cluster.Config with the defaults filled in.
 	PartsOf func(node any) (parts Parts, config any)
-	// FeaturesOff describes the features of a *cluster.Config and its files that would be off on a node.
-	FeaturesOff func(config any, has Means) []string
+	// WantsData names a feature for which the single node of a *cluster.Config lacks a data folder, or returns "".
+	WantsData func(config any) (feature string)
+	// PredictStart says why the node of a *cluster.Config could not store what its games and files declare, and so would
+	// not start. notes describe the features that would be off.
+	PredictStart func(config any) (notes []string, err error)
 )
-
-// Means are what a node has of the things that features need.
-type Means struct {
-	Store, Data bool // a store, and a data folder
-}
 
 // Parts are the parts of a started node. They are safe for concurrent use.
 type Parts struct {

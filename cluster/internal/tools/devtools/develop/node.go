@@ -136,7 +136,9 @@ func (o *Order) keepPlayers(cfg inside.Settings) error {
 		}
 	}
 	first := len(o.Join) == 0 // later builds must have the key of the one that they join
-	if first && keyFile != "" {
+	_, err := os.Stat(keyFile)
+	unkept := *cfg.SecretFile == "" && errors.Is(err, os.ErrNotExist) // the game may just have gained its folder
+	if keyFile != "" && (first || unkept) {
 		if err := o.AdoptKey(keyFile, *cfg.SecretFile == ""); err != nil {
 			return fmt.Errorf("--secret-file: %w", err)
 		}

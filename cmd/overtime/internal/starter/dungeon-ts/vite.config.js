@@ -4,6 +4,6 @@ import { defineConfig } from 'vite';
 export default defineConfig({
   root: 'web',
   base: './', // a portal serves the page from a folder
-  plugins: [overtime({ args: ['--', '--data', 'data'] })], // runs the game's server, and keeps the town and the saves
+  plugins: [overtime()], // runs the game's server
   build: { outDir: '../page', emptyOutDir: true }, // overtime build ships this folder
 });

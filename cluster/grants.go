@@ -26,16 +26,17 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 // and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more. That
 // includes a repeat with other data by another version of the game.
 //
-// An error that wraps admin.ErrUnreachable means that the store may have the grant: repeat the call. After any other
-// error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many
-// grants wait for them, or no game accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for
-// another grant.
+// While the store is unreachable, Give keeps trying until ctx ends or the node stops. The error then wraps
+// admin.ErrUnreachable, and the store may have the grant: repeat the call. After any other error this call has given
+// nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many grants wait for them, or no
+// game accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for another grant.
+//
+// A player is known once they have entered a match or signed in, or [Node.Who] has returned them.
 func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
 	if n.progress == nil {
 		return errNoStore
 	}
-	_, err := n.progress.Grants.Give(ctx, g, key)
-	return err
+	return n.progress.Give(ctx, g, key)
 }
 
 // AddPoints adds points to a player's entry on a leaderboard, with the rules of [Writes]. It does so once for a key,

@@ -60,6 +60,7 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 	if err != nil {
 		return Caller{}, err
 	}
+	a.cfg.Progress.Introduce(r.Context(), g.ID)
 	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), stable}, nil
 }
 

@@ -106,6 +106,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	if out.StableID, err = a.stableID(r, g.ID, a.usesStableIDs()); err != nil {
 		return out, err
 	}
+	a.cfg.Progress.Introduce(ctx, g.ID)
 	out.Token, err = a.signGuest(g)
 	return out, err
 }

@@ -67,23 +67,37 @@ func (o Outbox) Write(ctx context.Context, m *host.Match, c loop.Call) (err erro
 			return s.DB.AsCall(ctx, func() error { return s.score(ctx, w, key, s.cfg.Private(m.ID(), m.Labels)) })
 		}
 	}
-	for range backoff.Attempts(ctx, 20*time.Millisecond, database.RetryEvery) {
-		if err = attempt(); !errors.Is(err, vocab.ErrUnreachable) {
-			break
-		}
-	}
+	err = s.insist(ctx, attempt)
 	if errors.Is(err, vocab.ErrInvalid) {
 		s.cfg.Log.Error("write to a leaderboard skipped", "match", m.ID(), "err", err)
 	}
 	return err
 }
 
-// Score writes to a board once for a key. Errors are those of grants.Service.Give.
+// insist repeats a write while the store is unreachable, until ctx or the node ends.
+func (s *Service) insist(ctx context.Context, write func() error) (err error) {
+	for range backoff.Attempts(ctx, 20*time.Millisecond, database.RetryEvery) {
+		if err = write(); !errors.Is(err, vocab.ErrUnreachable) || s.cfg.Peers.Life().Err() != nil {
+			break
+		}
+	}
+	return err
+}
+
+// Give is grants.Service.Give, and tries until the database has answered, or ctx or the node ends.
+func (s *Service) Give(ctx context.Context, g game.Grant, key string) error {
+	return s.insist(ctx, func() error {
+		_, err := s.Grants.Give(ctx, g, key)
+		return err
+	})
+}
+
+// Score writes to a board once for a key. It tries as Give does, and has its errors.
 func (s *Service) Score(ctx context.Context, w game.BoardWrite, key string) error {
 	if err := grants.CheckKey(key); err != nil {
 		return err
 	}
-	return s.score(ctx, w, "key "+key, false)
+	return s.insist(ctx, func() error { return s.score(ctx, w, "key "+key, false) })
 }
 
 func (s *Service) score(ctx context.Context, w game.BoardWrite, key string, private bool) error {

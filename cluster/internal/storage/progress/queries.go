@@ -102,3 +102,10 @@ func (s *Service) SetName(ctx context.Context, player, name string) {
 		_ = s.DB.Write(ctx, func(ctx context.Context) error { return s.DB.Store.SetName(ctx, player, name) })
 	}
 }
+
+// Introduce is saves.Service.Introduce.
+func (s *Service) Introduce(ctx context.Context, player string) {
+	if s != nil {
+		s.Saves.Introduce(ctx, player)
+	}
+}

@@ -77,6 +77,19 @@ func (s *Store) Name(ctx context.Context, player string) (name string, err error
 	return name, err
 }
 
+// Introduce makes a player known, unless they have been deleted.
+func (s *Store) Introduce(ctx context.Context, player string) error {
+	var settled bool
+	err := s.view(ctx, func(c *conn) {
+		settled = c.row(`SELECT 1 FROM overtime_players WHERE id = $1
+			UNION ALL SELECT 1 FROM overtime_deleted WHERE hash = $2`, []any{player, hash([]byte(player))}, new(int))
+	})
+	if err != nil || settled {
+		return err
+	}
+	return s.SetName(ctx, player, "")
+}
+
 // SetName stores a player's name.
 func (s *Store) SetName(ctx context.Context, player, name string) error {
 	return s.update(ctx, func(c *conn) { c.lock(map[string]string{player: name}) })

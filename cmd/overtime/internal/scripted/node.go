@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -19,6 +20,13 @@ import (
 
 // questionTimeout limits a method of the node of overtime/server, whose callers have no context.
 const questionTimeout = 30 * time.Second
+
+// inService marks the context of a service's call.
+type inService struct{}
+
+// keyedWrites are the methods that wait for the store. In a service they have no limit: it may have charged a player,
+// and nobody would repeat it.
+var keyedWrites = []string{"give", "addPoints", "bestPoints"}
 
 // A nodeLink runs the methods of the node of overtime/server; see js/server/node.ts.
 type nodeLink struct {
@@ -34,8 +42,11 @@ func (l *nodeLink) connect(node *cluster.Node) {
 
 // answer is script.Options.Answer.
 func (l *nodeLink) answer(ctx context.Context, name string, fields json.RawMessage) any {
-	ctx, cancel := context.WithTimeout(ctx, questionTimeout)
-	defer cancel()
+	if ctx.Value(inService{}) == nil || !slices.Contains(keyedWrites, name) {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, questionTimeout)
+		defer cancel()
+	}
 	select {
 	case <-l.started:
 	case <-ctx.Done():

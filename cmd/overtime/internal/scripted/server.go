@@ -120,7 +120,7 @@ func asFile(flag string, text []byte) (string, error) {
 
 func newService(s *script.Server, name string, concurrency int) cluster.Service {
 	serve := func(ctx context.Context, c cluster.Call, request []byte) ([]byte, error) {
-		return s.Serve(ctx, script.ServiceCall{
+		return s.Serve(context.WithValue(ctx, inService{}, true), script.ServiceCall{
 			Service: name, Key: c.Key, Match: c.Match, Game: c.Game, Request: request,
 			Unread: func() error { return leaveToLaterVersion(ctx, c) },
 		})

@@ -224,6 +224,9 @@ func (s *Service) Give(ctx context.Context, g game.Grant, key string) (id int64,
 	}
 	x := store.Sending{Grant: s.row(g, "key "+key)}
 	x.Release = s.cfg.Host.Games().Release()
+	if err := s.cfg.Saves.AwaitIntroduction(ctx, g.To); err != nil {
+		return x.ID, err
+	}
 	return x.ID, s.addGrant(ctx, database.Timeout, x)
 }
 

@@ -137,7 +137,7 @@ func (s *Service) applyWithin(ctx context.Context, timeout time.Duration, w writ
 		return err
 	}
 	if w.Guest != "" {
-		return s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error { return s.db.Store.Touch(ctx, w.Guest) })
+		return s.applyGuest(ctx, timeout, w.Guest)
 	}
 	outcome := store.SaveWritten
 	err := s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error {

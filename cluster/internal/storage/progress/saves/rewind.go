@@ -95,6 +95,7 @@ func (s *Service) compareSaves(ctx context.Context) {
 	s.payers.expire()
 	s.paying.expire()
 	s.parts.expire()
+	s.introduced.expire()
 	for batch := range slices.Chunk(s.confirmed.all(), compareBatch) {
 		gone := slices.DeleteFunc(slices.Clone(batch), s.hasSeat)
 		refused, err := s.rewrite(ctx, slices.DeleteFunc(batch, s.isVoid))

@@ -64,6 +64,8 @@ type Service struct {
 	confirmed confirmedSaves
 	retries   database.Patience // of spooled writes
 
+	introduced notes[string, bool] // by player; locks itself
+
 	lost     atomic.Uint64                 // matches that ended with writes that the spool did not take
 	granted  atomic.Uint64                 // see Granted
 	retaken  atomic.Uint64                 // leases

@@ -30,7 +30,7 @@ type write struct {
 	Result *store.Result  `json:"result,omitempty"`
 	Save   *store.Save    `json:"save,omitempty"`
 	Ledger *spooledLedger `json:"ledger,omitempty"` // only once the upgrade is confirmed
-	Guest  string         `json:"guest,omitempty"`  // who has entered a match; likewise
+	Guest  string         `json:"guest,omitempty"`  // who has entered a match, or has been introduced
 	Time   int64          `json:"time"`             // Unix nanoseconds; results and grants keep this order
 
 	// ledger is set for a save with a payment. It returns what to write in its place, or nil if no grant waits for it.

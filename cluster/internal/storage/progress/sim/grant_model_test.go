@@ -68,7 +68,9 @@ func (w *fairWorld) sendToken(ctx context.Context, rng *rand.Rand, from, to *fai
 			cancel()
 			return
 		case 1:
-			err := cluster.Give(ctx, n.Node, fairToken, id, token, tokenKey(token))
+			limited, cancel := context.WithTimeout(ctx, 3*time.Second)
+			err := cluster.Give(limited, n.Node, fairToken, id, token, tokenKey(token))
+			cancel()
 			confirmed, refused = err == nil, errors.Is(err, game.ErrCallRefused)
 			if errors.Is(err, vocab.ErrKeyReused) {
 				w.T.Errorf("a repeat of token %d: %v", token, err)

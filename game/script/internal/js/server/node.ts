@@ -215,6 +215,9 @@ export const node = {
    * Sends a grant to a player, wherever they are or whenever they return, and returns once the store has it. `key` is
    * an idempotency key of 1 to 255 bytes, such as a service call's or the id of a payment. All players share these
    * keys. For 90 days, a repeat gives nothing more, so call again after an error of the kind `unknown`.
+   *
+   * While the store is unreachable, it keeps trying: in a service until the node stops, and elsewhere for 30 s. The
+   * player must have entered a match or signed in, or `who` must have returned them.
    */
   async give<T>(grant: Grant<T>, player: string, value: NoInfer<T>, key: string): Promise<void> {
     if (!grant?.type) throw new TypeError('give takes a kind of grant that is made with grant(...)');

@@ -1,0 +1,93 @@
+package playerapi_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/game"
+)
+
+// shop is a node whose game accepts gold, and whose database can go down.
+type shop struct {
+	node
+	*cluster.Node
+	down atomic.Bool
+}
+
+func openShop(t *testing.T) *shop {
+	s, def := new(shop), visitsGame()
+	def.Grants = []game.GrantKind{{Name: "gold"}}
+	cfg := withClub(t, cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Handler: whoRoutes,
+		OnStart: func(n *cluster.Node) { s.Node = n }})
+	nodetest.Env(&cfg).Store = func(ctx context.Context, query func(context.Context) error) error {
+		if s.down.Load() {
+			return errors.New("the database is down")
+		}
+		return query(ctx)
+	}
+	s.node = start(t, cfg)
+	return s
+}
+
+func (s *shop) give(ctx context.Context, player, key string) error {
+	return s.Give(ctx, game.Grant{Kind: "gold", To: player, Data: []byte("1")}, key)
+}
+
+// checkOut has a route identify a new guest, and returns their id and the header with their token.
+func (s *shop) checkOut(t *testing.T) (id, bearer string) {
+	t.Helper()
+	guest := nodetest.Do(t, "POST", s.url+"/v1/guest", "{}")
+	id, bearer = guest.Field(t, "player_id"), "Bearer "+guest.Field(t, "token")
+	s.ask(t, bearer)
+	return id, bearer
+}
+
+func (s *shop) ask(t *testing.T, bearer string) {
+	t.Helper()
+	if status, answer := do(t, "GET", s.url+"/who", "", "Authorization", bearer); status != http.StatusOK {
+		t.Fatalf("the route answers %d %s", status, answer)
+	}
+}
+
+func TestGiveAcceptsIdentifiedPlayers(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, s := t.Context(), openShop(t)
+		guest, bearer := s.checkOut(t)
+		check(t, s.give(ctx, guest, "1"))
+		check(t, s.give(ctx, signIn(t, s.player(""), "ada").Player, "2"))
+		s.operate(t, "DELETE", "/v1/players/"+guest, "")
+		time.Sleep(5 * time.Minute)
+		_, _ = do(t, "GET", s.url+"/who", "", "Authorization", bearer)
+		for _, id := range []string{guest, "mistyped"} {
+			if err := s.give(ctx, id, id); !errors.Is(err, game.ErrCallRefused) {
+				t.Errorf("a grant for %s: %v", id, err)
+			}
+		}
+	})
+}
+
+func TestGiveOutlastsAnOutage(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		ctx, s := t.Context(), openShop(t)
+		s.down.Store(true)
+		guest, _ := s.checkOut(t)
+		brief, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		if err := s.give(brief, guest, "1"); !errors.Is(err, admin.ErrUnreachable) {
+			t.Errorf("after the end of its context: %v", err)
+		}
+		time.AfterFunc(time.Minute, func() { s.down.Store(false) })
+		check(t, s.give(ctx, guest, "1"))
+		s.down.Store(true)
+		time.AfterFunc(time.Minute, func() { s.down.Store(false) })
+		check(t, s.AddPoints(ctx, "laps", guest, 1, "2"))
+	})
+}

@@ -246,6 +246,14 @@ groups:
           summary: A result or save on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for the store
           description: The database is down or too slow, or rejects this write. GET /v1/store says which. Keep the node's data folder until the spool is empty.
 
+      - alert: OvertimeRoundsUncounted
+        expr: increase(overtime_on_result_failures_total[15m]) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The game's OnResult keeps failing on {{ $labels.instance }}
+          description: Scores and ratings wait for a day, and are then incomplete. The node's log has the error.
+
       - alert: OvertimeDeletionsIncomplete
         expr: increase(overtime_on_delete_failures_total[15m]) > 0
         for: 30m

@@ -182,8 +182,10 @@ type Config struct {
 	// NewStore lets a node start on an empty Store although players.db in Data has players. It is needed only once.
 	NewStore bool
 
-	// OnResult decides what a round writes to the store. If it is nil, Writes.Default is used. It must return quickly,
-	// and may be called again for the same round after a failover.
+	// OnResult decides what a round writes to the store. If it is nil, Writes.Default is used. If it panics, it is
+	// called again for a day, on any node. The writes of only one call count: the first that returns, or else the last.
+	// It may also be called again after a failover, or if it takes a minute, so anything else that it does must be safe
+	// to repeat.
 	OnResult func(r Result, w *Writes)
 
 	// OnDelete, if not nil, is called after a player's data has been deleted and their sessions have ended, with all

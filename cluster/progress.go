@@ -19,7 +19,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/saves"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -80,12 +79,12 @@ type Board struct {
 //
 // A leaderboard's name has up to 128 bytes. Points are clamped to ±(2^53-1). An invalid write is logged and skipped.
 type Writes struct {
-	round  *progress.Round
+	round  *progress.Report
 	result store.Result
 	log    *slog.Logger
 	boards progress.Boards
 
-	lines map[string]loop.Standing // by player
+	lines map[string]progress.Line // by player
 }
 
 // Add adds points to a player's entry on a leaderboard.
@@ -109,8 +108,8 @@ func (w *Writes) score(board, player string, points int64, best bool) {
 		return
 	}
 	line, lower := w.lines[player], w.boards.For(board).LowerIsBetter
-	record := best && progress.SetsRecord(line, lower || w.boards.For(w.round.Game).LowerIsBetter)
-	if w.round.CalledOff || w.round.Abandoned && line.Final.Tick == 0 && !record {
+	record := best && line.SetsRecord(lower || w.boards.For(w.round.Game).LowerIsBetter)
+	if w.round.CalledOff || w.round.Abandoned && !line.Final && !record {
 		return
 	}
 	if best && lower && !slices.Contains(w.result.Lowest, board) {
@@ -127,8 +126,7 @@ func (w *Writes) Rate(queue string) {
 		w.log.Error("OnResult: invalid queue name", "queue", fmt.Sprintf("%.64s", queue))
 		return
 	}
-	v := w.round.Judge(w.boards.For(w.round.Game).LowerIsBetter)
-	r := &w.result
+	r, v := &w.result, w.round.Rated
 	r.Queue, r.Teams, r.Left, r.Spared, r.Unrated = queue, v.Teams, v.Left, v.Spared, v.Unrated
 }
 
@@ -141,8 +139,8 @@ func (w *Writes) Default() {
 	}
 	lower := w.boards.For(r.Game).LowerIsBetter
 	for _, p := range r.Lines {
-		if r.Scored && progress.SetsRecord(p, lower) {
-			w.Best(r.Game, p.ID, int64(p.Points))
+		if r.Scored && p.SetsRecord(lower) {
+			w.Best(r.Game, p.ID, p.Points)
 		}
 	}
 	if queue := r.Labels[controller.QueueLabel]; token.ValidID(queue) {
@@ -156,38 +154,40 @@ func (n *Node) privateMatch(match string, labels map[string]string) bool {
 	return !openQueue && rooms.Code(match) == "" && names.PrefixOf(match) == "" && labels[host.OpenLabel] != "true"
 }
 
-// writes decides what a round writes.
-func (n *Node) writes(r *progress.Round) store.Result {
+// writes is progress.Config.Writes. A panic of Config.OnResult is its error.
+func (n *Node) writes(r *progress.Report) (written store.Result, err error) {
 	c, settings := &n.cfg, n.playerSettings.Load()
-	w := &Writes{round: r, log: c.Log, boards: settings.Boards, lines: map[string]loop.Standing{}}
-	w.result = store.Result{Match: r.Match, Round: r.Round, Names: map[string]string{}}
+	w := &Writes{round: r, log: c.Log, boards: settings.Boards, lines: map[string]progress.Line{}}
+	w.result = store.Result{Match: r.Match, Round: r.Round, Names: map[string]string{}, Aliases: r.Aliases}
 	result := Result{
-		Match: r.Match, Game: r.Game, Round: r.Round, Ended: time.Now().UTC(), Queue: r.Labels[controller.QueueLabel],
+		Match: r.Match, Game: r.Game, Round: r.Round, Ended: r.Ended, Queue: r.Labels[controller.QueueLabel],
 		Room: rooms.Code(r.Match) != "", Labels: maps.Clone(r.Labels), Result: slices.Clone(r.Result),
 		Abandoned: r.Abandoned, CalledOff: r.CalledOff,
 	}
 	w.result.Private = n.privateMatch(r.Match, r.Labels)
-	record := func(p loop.Standing) bool { return progress.SetsRecord(p, w.boards.For(r.Game).LowerIsBetter) }
+	record := func(p progress.Line) bool { return p.SetsRecord(w.boards.For(r.Game).LowerIsBetter) }
 	if r.Abandoned && result.Queue == "" && !slices.ContainsFunc(r.Lines, record) {
-		return w.result
+		return w.result, nil
 	}
 	for _, p := range r.Lines {
-		if p.ID != "" {
-			w.result.Names[p.ID], w.lines[p.ID] = p.Name, p
-			result.Players = append(result.Players,
-				Standing{p.ID, p.Name, p.Team, int64(p.Points), p.Bot, p.Left, p.Unscored})
-		}
+		w.result.Names[p.ID], w.lines[p.ID] = p.Name, p
+		result.Players = append(result.Players, Standing{p.ID, p.Name, p.Team, p.Points, p.Bot, p.Left, p.Unscored})
 		if p.Absent {
 			w.result.Absent = append(w.result.Absent, p.ID)
 		}
 	}
-	w.result.Unrated = r.Unrated(store.UnratedQueue).Unrated // unless Rate is called
+	w.result.Unrated = r.Unrated // unless Rate is called
+	defer func() {
+		if p := recover(); p != nil {
+			written, err = w.result, fmt.Errorf("%v", p)
+		}
+	}()
 	if c.OnResult != nil {
 		c.OnResult(result, w)
 	} else {
 		w.Default()
 	}
-	return w.result
+	return w.result, nil
 }
 
 // openProgress returns nil if the node has no store.
@@ -218,6 +218,7 @@ func (n *Node) openProgress() (*progress.Service, error) {
 		Route: c.env.Store, Barrier: n.barrier, Deleted: deleted, WorldName: n.worldName, GuestExpiry: c.GuestExpiry,
 		Format:       n.upgrade.StoreFormat(),
 		Alone:        c.Gossip == "",
+		OnResult:     c.OnResult != nil,
 		ReleaseWorld: func(ctx context.Context, world string) error { return n.worlds.ReleaseSaves(ctx, world) },
 		Boards:       func() progress.Boards { return n.playerSettings.Load().Boards },
 		Forget: func(ctx context.Context, ids []string) error {

@@ -22,6 +22,7 @@ var (
 	mGrantOverflows = counter("grant_overflows_total", "Grants refused because too many wait for their player.")
 	mGuestsExpired  = counter("guests_expired_total", "Unused guests that this node has deleted.")
 	mOnDeleteFailed = counter("on_delete_failures_total", "Runs of Config.OnDelete that failed, and will be repeated.")
+	mOnResultFailed = counter("on_result_failures_total", "Runs of Config.OnResult that failed.")
 )
 
 func (p putter) store(s *vocab.StoreCounters) {
@@ -53,4 +54,5 @@ func (p putter) store(s *vocab.StoreCounters) {
 	p.value(mGrantOverflows, float64(s.Grants.Overflowed))
 	p.value(mGuestsExpired, float64(s.GuestsExpired))
 	p.value(mOnDeleteFailed, float64(s.OnDeleteFailed))
+	p.value(mOnResultFailed, float64(s.OnResultFailed))
 }

@@ -128,6 +128,7 @@ type StoreCounters struct {
 
 	Grants         GrantCounters
 	OnDeleteFailed uint64 // runs of Config.OnDelete
+	OnResultFailed uint64 // runs of Config.OnResult
 
 	GuestsExpired uint64 // that this node has deleted because they were unused
 	FailedBatches uint64 // of queries, which may have succeeded alone afterwards

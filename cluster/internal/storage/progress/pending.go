@@ -3,6 +3,7 @@ package progress
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -112,21 +113,12 @@ func (r *Round) cameInTime(id string, expected *loop.Attendance) bool {
 
 // results returns what the pending rounds of a match write.
 func (s *Service) results(m *host.Match, i *loop.Info) (list []*store.Result) {
-	for _, round := range pendingRounds(i, m.Labels, s.players, s.cfg.Boards().For(i.Game).LowerIsBetter) {
-		if r := s.result(round); len(r.Scores)+len(r.Teams)+len(r.Unrated) > 0 {
-			r.Aliases = round.aliases
+	lower := s.cfg.Boards().For(i.Game).LowerIsBetter
+	for _, round := range pendingRounds(i, m.Labels, s.players, lower) {
+		r := s.firstAttempt(round.report(lower, time.Now().UTC()))
+		if len(r.Scores)+len(r.Teams)+len(r.Unrated) > 0 || r.Retry != nil {
 			list = append(list, &r)
 		}
 	}
 	return list
-}
-
-// result asks the game what a round writes. After a panic it writes nothing.
-func (s *Service) result(r *Round) store.Result {
-	defer func() {
-		if p := recover(); p != nil {
-			s.cfg.Log.Error("OnResult panicked: the round is not counted", "match", r.Match, "round", r.Round, "err", p)
-		}
-	}()
-	return s.cfg.Writes(r)
 }

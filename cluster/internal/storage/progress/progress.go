@@ -30,8 +30,12 @@ type Config struct {
 	Data    string // the node's data folder; "": the spool is in memory only
 	Peers   *peers.Peers
 	Log     *slog.Logger
-	Writes  func(r *Round) store.Result // decides what a round writes; called from any goroutine
-	Boards  func() Boards               // the current settings; called from any goroutine
+	Boards  func() Boards // the current settings; called from any goroutine
+
+	// Writes decides what a round writes. With an error, it returns what it had decided until then. It is called from
+	// any goroutine, and does not change the report.
+	Writes   func(r *Report) (store.Result, error)
+	OnResult bool // Writes runs the game's hook, which may be slow
 
 	Private func(match string, labels map[string]string) bool // see store.Result; called from any goroutine
 	// Deleting, if set, is given all ids of a player before their data is deleted. It is called from any goroutine.
@@ -75,6 +79,9 @@ type Service struct {
 	deleting     atomic.Pointer[deletingList]
 	eraseFailed  atomic.Bool
 
+	attempts       chan struct{} // one for each call of Config.Writes that startAttempt has made
+	resultFailures atomic.Uint64 // of Config.Writes
+
 	bans             atomic.Pointer[banList]
 	pages            PageCache[pageKey, page] // locks itself
 	scored, rescored atomic.Uint64            // writes to boards outside rounds, and repeats of them
@@ -82,7 +89,7 @@ type Service struct {
 
 // Open opens the store. It fails if the database rejects the node, but not if it is merely unreachable.
 func Open(cfg Config) (s *Service, err error) {
-	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1)}
+	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1), attempts: make(chan struct{}, maxAttempts)}
 	s.bans.Store(&banList{})
 	s.deleting.Store(&deletingList{})
 	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route,
@@ -134,6 +141,11 @@ func (s *Service) Start() {
 	s.DB.Every(bansEvery, func(ctx context.Context) { _ = s.refreshBans(ctx) }) // it reports outages itself
 	s.DB.Every(database.RetryEvery, s.newcomers())
 	s.cfg.Peers.Go(s.followDeletions)
+	if s.cfg.OnResult {
+		s.DB.Every(database.RetryEvery, s.retryRounds)
+	} else { // an earlier version of the game may have left some
+		s.DB.Every(maxRetryPause, s.retryRounds)
+	}
 	if s.cfg.GuestExpiry > 0 {
 		s.DB.Every(database.RetryEvery, s.expirer())
 	}

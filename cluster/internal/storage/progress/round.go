@@ -82,12 +82,6 @@ func aliases(s loop.Standings, players identities) map[string][]string {
 	return found
 }
 
-// SetsRecord reports whether a line counts as a personal best. The points of a player who has left count only if they
-// are earned ones: an unfinished run has a low time and few strokes.
-func SetsRecord(x loop.Standing, lowerIsBetter bool) bool {
-	return x.ID != "" && !x.Bot && !x.Unscored && (!x.Left || x.Points > 0 && !lowerIsBetter)
-}
-
 // side is a team, or a player without one.
 type side struct {
 	lines   []loop.Standing

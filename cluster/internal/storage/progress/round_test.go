@@ -121,14 +121,14 @@ func TestTwoSeatsInARace(t *testing.T) {
 }
 
 func TestUnfinishedRunSetsNoRecord(t *testing.T) {
-	for x, want := range map[loop.Standing][2]bool{
+	for x, want := range map[Line][2]bool{
 		{ID: "a", Points: -5}:             {true, true},
 		{ID: "a", Unscored: true}:         {false, false},
 		{ID: "a", Left: true}:             {false, false},
 		{ID: "a", Points: -5, Left: true}: {false, false},
 		{ID: "a", Points: 5, Left: true}:  {true, false},
 	} {
-		if got := [2]bool{SetsRecord(x, false), SetsRecord(x, true)}; got != want {
+		if got := [2]bool{x.SetsRecord(false), x.SetsRecord(true)}; got != want {
 			t.Errorf("%+v: %v, want %v", x, got, want)
 		}
 	}

@@ -55,6 +55,7 @@ func (s *Service) Counters() *vocab.StoreCounters {
 	c.Available, c.Failed, c.FailedBatches = s.DB.Problem() == nil, s.DB.Failures(), s.DB.FailedBatches()
 	c.Written, c.Repeated = c.Written+s.scored.Load(), c.Repeated+s.rescored.Load()
 	c.Grants, c.OnDeleteFailed = s.Grants.Counters(), s.hookFailures.Load()
+	c.OnResultFailed = s.resultFailures.Load()
 	c.Schema, c.GuestsExpired = s.DB.Store.Schema(), s.expired.Load()
 	return &c
 }

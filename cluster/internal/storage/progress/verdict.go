@@ -14,10 +14,10 @@ const shortShare = 10
 
 // Verdict says whether a round is rated, and for whom. Its fields are those of store.Result.
 type Verdict struct {
-	Teams   []store.Team
-	Left    []string
-	Spared  []string
-	Unrated []store.Unrated
+	Teams   []store.Team    `json:"teams,omitempty"`
+	Left    []string        `json:"left,omitempty"`
+	Spared  []string        `json:"spared,omitempty"`
+	Unrated []store.Unrated `json:"unrated,omitempty"`
 }
 
 // Judge is a pure function of the attendance and the scores. Without a lineup, it only ranks the round.

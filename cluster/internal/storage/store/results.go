@@ -38,6 +38,9 @@ type Result struct {
 	// Aliases has the other ids under which a player took part. If one of them is deleted, so is the player's result.
 	Aliases map[string][]string `json:"aliases,omitempty"`
 
+	// Retry is set if the game's hook has not succeeded. The other fields are then what it has written so far.
+	Retry *Retry `json:"retry,omitempty"`
+
 	deleted map[string]string // the id of the deleted player for whom each stand-in is rated; see replace
 }
 
@@ -59,8 +62,11 @@ type Team struct {
 var ErrRepeat = errors.New("the result is already stored")
 
 // Apply writes a result in one transaction, or returns ErrRepeat. If it finds deleted players, it starts over without
-// them.
+// them. A result with Retry becomes a FailedRound instead, if the store KeepsFailedRounds.
 func (s *Store) Apply(ctx context.Context, r *Result) error {
+	if r.Retry != nil && s.KeepsFailedRounds() {
+		return s.keepFailedRound(ctx, r)
+	}
 	var standIns []string
 	for {
 		var deleted []string

@@ -149,7 +149,10 @@ var migrations = []string{`
 	CREATE INDEX overtime_audit_match ON overtime_audit (match_id);
 	CREATE INDEX overtime_audit_player ON overtime_audit (player_hash)`,
 	`SELECT 1`, // schema 9 only stands for match format 11
-	`SELECT 1`, // schema 10 only stands for match format 12
+	`CREATE TABLE overtime_failed_rounds (
+		match_id TEXT NOT NULL, round BIGINT NOT NULL, due BIGINT NOT NULL, report BYTEA NOT NULL,
+		PRIMARY KEY (match_id, round));
+	CREATE INDEX overtime_failed_rounds_due ON overtime_failed_rounds (due)`,
 }
 
 type table struct {
@@ -188,6 +191,7 @@ var tables = []table{
 	{"overtime_diagnosed", 6, "match_id, player, joined, seen, data"},
 	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics, closed"},
 	{"overtime_audit", 8, auditColumns + ", player_hash"},
+	{"overtime_failed_rounds", 10, "match_id, round, due, report"},
 }
 
 // tablesOf returns the tables that a schema has.

@@ -71,8 +71,10 @@ func (h hooks) signIn(provider string) cluster.SignIn {
 	}
 }
 
-// onResult panics if the function fails. The node logs that, and does not count the round. So it has no
-// deadline: the round waits while the process is down.
+// resultTimeout limits onResult if its process is down. It is above the limit in js/node/functions.ts.
+const resultTimeout = 45 * time.Second
+
+// onResult panics if the function fails, after the writes that it has made. The node then tries again.
 func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 	players := []object{}
 	for _, p := range r.Players {
@@ -87,19 +89,24 @@ func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 	if !json.Valid(r.Result) { // the game has given none
 		r.Result = nil
 	}
-	var writes []struct {
-		Method, Name, Player string
-		Points               int64
+	var outcome struct {
+		Writes []struct {
+			Method, Name, Player string
+			Points               int64
+		}
+		Thrown string
 	}
-	err := h.server.Call(context.Background(), "onResult", object{
+	ctx, cancel := context.WithTimeout(context.Background(), resultTimeout)
+	defer cancel()
+	err := h.server.Call(ctx, "onResult", object{
 		"match": r.Match, "game": r.Game, "round": r.Round, "ended": r.Ended.UnixMilli(), "queue": r.Queue,
 		"room": r.Room, "labels": r.Labels, "result": json.RawMessage(r.Result), "players": players,
 		"abandoned": r.Abandoned, "calledOff": r.CalledOff,
-	}, &writes)
+	}, &outcome)
 	if err != nil {
 		panic(err)
 	}
-	for _, x := range writes {
+	for _, x := range outcome.Writes {
 		switch x.Method {
 		case "add":
 			w.Add(x.Name, x.Player, x.Points)
@@ -110,6 +117,9 @@ func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 		case "default":
 			w.Default()
 		}
+	}
+	if outcome.Thrown != "" {
+		panic(outcome.Thrown)
 	}
 }
 

@@ -28,6 +28,7 @@ const (
 	GrantFailed                  // a grant is refused or late
 	NoSender                     // a refused grant has no sender, and so no refund
 	HookFailed                   // the game's OnDelete
+	RoundFailed                  // the game's OnResult
 	incidentKinds
 )
 

@@ -126,6 +126,11 @@ func versionAt(i *loop.Info, tick uint32) int64 { return int64(i.Epoch)<<32 | in
 // changedAt returns the tick of a save that saveWrite has made.
 func changedAt(x *store.Save) uint32 { return uint32(x.Version) }
 
+// Apply writes a result, unless the store has one of its round. Its errors are those of a query.
+func (s *Service) Apply(ctx context.Context, r *store.Result) error {
+	return s.apply(ctx, write{Result: r})
+}
+
 // apply is a write for which somebody waits.
 func (s *Service) apply(ctx context.Context, w write) error {
 	return s.applyWithin(ctx, database.Timeout, w)

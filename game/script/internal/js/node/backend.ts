@@ -85,7 +85,8 @@ function main({ input, output }: Channel): void {
     try {
       const url = urlOf(path, code);
       source = new Source(url, () => map);
-      const [found, value] = declare((await import(url)).default, link);
+      const exported: unknown = (await import(url)).default;
+      const [found, value] = declare(exported, link, (thrown, site) => explain(source, thrown, site));
       functions = found;
       send({ value });
       setInterval(() => send({ beat: true, debugged: debuggerURL() !== undefined }), beatEvery);

@@ -32,7 +32,14 @@ async function onAuth(config: Config, visit: Visit, signal: AbortSignal): Promis
   throw new TypeError('it must return refuse(...) or nothing'); // false must not let the player in
 }
 
-async function onResult(config: Config, result: Result, signal: AbortSignal): Promise<unknown> {
+/** Returns the text of an exception, after the author's lines. */
+type Explain = (thrown: unknown) => string;
+
+/** The ms after which `onResult` has failed. */
+const resultTimeout = 30_000;
+
+/** Returns the writes also after a failure, since those of the last attempt count. */
+async function onResult(config: Config, result: Result, signal: AbortSignal, explain: Explain): Promise<unknown> {
   const list: object[] = [];
   const score = (method: string) => (name: string, player: string, points: number) => {
     if (!Number.isSafeInteger(points)) throw new TypeError(`points must be an integer, not ${points}`);
@@ -44,8 +51,21 @@ async function onResult(config: Config, result: Result, signal: AbortSignal): Pr
     rate: (name) => void list.push({ method: 'rate', name }),
     default: () => void list.push({ method: 'default' }),
   };
-  await config.onResult!({ ...result, ended: new Date(result.ended) }, writes, signal);
-  return list;
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(resultTimeout)]);
+  let abort!: () => void;
+  const aborted = new Promise<never>((_, reject) => {
+    abort = () => reject(limited.reason);
+  });
+  limited.addEventListener('abort', abort);
+  try {
+    const running = config.onResult!({ ...result, ended: new Date(result.ended) }, writes, limited);
+    await Promise.race([running, aborted]);
+    return { writes: list };
+  } catch (thrown) {
+    return { writes: list, thrown: explain(thrown) };
+  } finally {
+    limited.removeEventListener('abort', abort);
+  }
 }
 
 async function onDelete(config: Config, ids: string[], signal: AbortSignal): Promise<unknown> {
@@ -56,7 +76,11 @@ async function onDelete(config: Config, ids: string[], signal: AbortSignal): Pro
 const hooks = { onAuth, onResult, onDelete };
 
 /** Returns the functions by name, and the declaration that script.StartServer reads. */
-export function declare(exported: unknown, link: Link): [functions: Map<string, Callable>, declaration: object] {
+export function declare(
+  exported: unknown,
+  link: Link,
+  explain: (thrown: unknown, site: Error) => string,
+): [functions: Map<string, Callable>, declaration: object] {
   const { config, site, connect, fail } = (exported ?? {}) as Partial<Server>;
   if (!config || !site || !connect || !fail) throw new TypeError('the default export must be made with server(...)');
   const functions = new Map<string, Callable>();
@@ -92,7 +116,8 @@ export function declare(exported: unknown, link: Link): [functions: Map<string, 
     if (Object.hasOwn(hooks, name) && value !== undefined) {
       if (typeof value !== 'function') throw new DeclarationError(`${name} must be a function`, site);
       const hook = hooks[name as keyof typeof hooks];
-      functions.set(name, { site, run: (argument, signal) => hook(config, argument, signal) });
+      const explainHere: Explain = (thrown) => explain(thrown, site);
+      functions.set(name, { site, run: (argument, signal) => hook(config, argument, signal, explainHere) });
     }
     if (typeof value === 'function') fields[name] = 'a function'; // JSON would leave it out
   }

@@ -200,8 +200,9 @@ export interface Config {
    */
   onAuth?(visit: Visit, signal: AbortSignal): Eventually<Refusal | void>;
   /**
-   * Decides what a round writes to the store. It may run again for the same round. After an exception, the round is not
-   * counted.
+   * Decides what a round writes to the store. After an exception, or 30 s, it runs again for a day, on any node. The
+   * writes of only one run count: the first that succeeds, or else the last. Anything else that it does must be safe to
+   * repeat.
    */
   onResult?(result: Result, writes: Writes, signal: AbortSignal): Eventually<void>;
   /**

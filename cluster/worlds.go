@@ -82,8 +82,9 @@ func (n *Node) worldName(ctx context.Context, game, match string) string {
 	return world.Name
 }
 
-// DeleteWorld ends a game's world with a name, and deletes its state and history for good. Its players keep their
-// saves, and first get the answers that they await. Other calls and timers are lost.
+// DeleteWorld ends a game's world with a name, and deletes its state and history for good, with the histories of
+// ended worlds of that name. Its players keep their saves, and first get the answers that they await. Other calls and
+// timers are lost.
 //
 // It returns nil once there is no such world, so it can be repeated after an error. With the context of
 // Config.OnDelete, it spares a world that is so new that the player may have made it after their return.
@@ -91,6 +92,28 @@ func (n *Node) DeleteWorld(ctx context.Context, game, name string) error {
 	if def, err := n.host.Games().Find(game); err == nil && !def.Worlds {
 		return fmt.Errorf("%w: game %s has no worlds", vocab.ErrInvalid, def.Name)
 	}
+	if err := n.deleteLiveWorld(ctx, game, name); err != nil {
+		return err
+	}
+	return n.eraseEndedWorlds(ctx, game, name)
+}
+
+func (n *Node) eraseEndedWorlds(ctx context.Context, game, name string) error {
+	def, _ := n.host.Games().Find(game) // the caller has found it
+	name, err := names.Normalize(name)
+	if err != nil { // no world can have had it
+		return nil
+	}
+	ended, err := n.durable.EndedWorlds(ctx, def.Name, names.Prefix(def, name), "", math.MaxInt)
+	for _, world := range ended {
+		if err == nil && !progress.Spares(ctx, world.Started) {
+			_, err = n.durable.EraseHistory(ctx, world.ID)
+		}
+	}
+	return err
+}
+
+func (n *Node) deleteLiveWorld(ctx context.Context, game, name string) error {
 	world, err := n.findNamed(ctx, game, name)
 	if errors.Is(err, vocab.ErrNotFound) || progress.Spares(ctx, world.Started) {
 		return nil

@@ -31,6 +31,7 @@ type worldsCall struct {
 	game, name string
 	reason     string
 	replace    bool
+	ended      bool
 }
 
 func worlds(c *Call) error {
@@ -42,6 +43,7 @@ func worlds(c *Call) error {
 	c.Flags.StringVar(&w.game, "game", "", "`GAME` to list, or that has WORLD, which is a name or a match id")
 	c.Flags.StringVar(&w.name, "name", "", "`NAME` of an imported world; by default that in the file")
 	c.Flags.BoolVar(&w.replace, "replace", false, "let an import replace the world of its name")
+	c.Flags.BoolVar(&w.ended, "ended", false, "list the worlds that have ended, and still have a history")
 	c.Flags.StringVar(&w.reason, "reason", "", "`TEXT` for the server's log: why a world is restored or imported")
 	args, err := c.Parse(0, 3)
 	if err != nil {
@@ -160,7 +162,8 @@ func (w *worldsCall) find(world string) (string, error) {
 	case names.IsWorld(world):
 		return "/v1/worlds/" + url.PathEscape(world), nil
 	}
-	return "", Failure(fmt.Errorf("%s has no world named %q", cmp.Or(w.game, "the server's first game"), world))
+	return "", Failure(fmt.Errorf("%s has no world named %q; worlds list --ended has the ids of those that have ended",
+		cmp.Or(w.game, "the server's first game"), world))
 }
 
 // query encodes names and values, without those that are empty.
@@ -185,6 +188,9 @@ func (w *worldsCall) list() error {
 	for after, more := "", true; more; {
 		var page worldPage
 		path := "/v1/worlds?" + query("game", w.game, "after", after, "limit", "1000")
+		if w.ended {
+			path += "&ended=true"
+		}
 		if err := w.request(path, nil, &page); err != nil {
 			return err
 		}

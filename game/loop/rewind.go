@@ -15,6 +15,22 @@ import (
 // the outside comes from the present state, because the outside does not go back: the saves that it owes, its calls,
 // its receipts, and the numbers that it has used up.
 
+// Reopen takes back the end of a world, if it has ended. The round in which it ended goes on. The journal that follows
+// must begin with a checkpoint.
+func (c *Core) Reopen() {
+	if !c.stopped && !c.finale.Closing() {
+		return
+	}
+	c.stopped = false
+	c.finale.Reset(false)
+	if c.phase == Ended && c.until == 0 {
+		c.enter(Running)
+		c.result = nil
+		c.later.results = slices.DeleteFunc(slices.Clone(c.later.results),
+			func(r RoundResult) bool { return r.Round == c.round })
+	}
+}
+
 // Vacate removes all players. The game learns of that in the next tick, which runs at once if step is set, also in a
 // paused match. Answers and arrivals keep waiting, and held commands and admin events are dropped. A panic of the game
 // is not recovered. The journal that follows must begin with a checkpoint.

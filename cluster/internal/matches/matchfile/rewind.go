@@ -29,33 +29,39 @@ type Rewind struct {
 	core  *loop.Core
 }
 
-// NewRewind loads a state of a world, and lets its players leave. The error is an Unloadable.
+// NewRewind loads a state of a world, takes back its end, and lets its players leave. The error is an Unloadable.
 func NewRewind(f *File, games Games) (*Rewind, error) {
 	if f.Unreadable == nil && (!f.Header.World || f.Header.Format < journal.Format5) {
 		return nil, Unloadable{errors.New("it is not the state of a world")}
 	}
-	core, err := f.vacated(games)
+	core, err := f.vacated(games, (*loop.Core).Reopen)
 	if err != nil {
 		return nil, err
 	}
 	if core.Over() || core.Closing() {
-		return nil, Unloadable{errors.New("the world is over in that state, or ends when its players leave")}
+		return nil, Unloadable{errors.New("in that state, the game ends the world when its players leave")}
 	}
 	def, _ := f.Game(games) // it has loaded the state
 	return &Rewind{games, def, core}, nil
 }
 
-// vacated returns the state without its players. If the game fails when it learns of that, it has yet to learn it.
-func (f *File) vacated(games Games) (*loop.Core, error) {
+// vacated returns the state after prepare, without its players. If the game fails when it learns of that, it has yet to
+// learn it.
+func (f *File) vacated(games Games, prepare func(*loop.Core)) (*loop.Core, error) {
 	still := *f
 	still.Status = Suspended // so that the time since it was stored does not pass
 	core, err := still.Rebuild(games, nil)
-	if err != nil || sandbox.Run(leaveTime, func() error { return core.Vacate(true) }) == nil {
-		return core, err
+	if err != nil {
+		return nil, err
+	}
+	prepare(core)
+	if sandbox.Run(leaveTime, func() error { return core.Vacate(true) }) == nil {
+		return core, nil
 	}
 	if core, err = still.Rebuild(games, nil); err != nil {
 		return nil, err
 	}
+	prepare(core)
 	return core, core.Vacate(false)
 }
 
@@ -66,7 +72,7 @@ func (f *File) vacated(games Games) (*loop.Core, error) {
 func (r *Rewind) Over(present *File, m vocab.Match, run bool) (*File, []results.Event, error) {
 	head, state := present.Header, present.State
 	if run && state != nil {
-		if core, err := present.vacated(r.games); err == nil {
+		if core, err := present.vacated(r.games, func(*loop.Core) {}); err == nil {
 			if saved, err := Save(core); err == nil {
 				head, state = core.Header(), saved
 			}

@@ -55,7 +55,7 @@ func (s *Service) historyRoutes() []admin.Route {
 			"Get an earlier state of a world", s.exportEntry).Fails(fails...).Fails(errNoEntry),
 		admin.Op("restoreWorld", "POST /v1/worlds/{id}/restore", ok,
 			"Restore a world to an earlier state; players' saves are not restored", s.restore).
-			Fails(fails...).Fails(errNoEntry),
+			Fails(fails...).Fails(errNoEntry, vocab.ErrFull),
 		admin.Op("importWorld", "POST /v1/worlds/import", ok,
 			"Create or replace a world from an export; players' saves are not restored", s.importWorld).
 			Fails(fails...).Fails(errExists, vocab.ErrFull).Large(),
@@ -65,7 +65,7 @@ func (s *Service) historyRoutes() []admin.Route {
 type historyEntry struct {
 	Entry   int       `json:"entry" doc:"its number, which rises with each entry"`
 	Time    time.Time `json:"time" doc:"when this was the state of the world"`
-	Reason  string    `json:"reason" enum:"periodic,version,replaced" doc:"version: another version of the game then took the world over; replaced: by a restore or an import"`
+	Reason  string    `json:"reason" enum:"periodic,version,replaced,ended" doc:"version: another version of the game then took the world over; replaced: by a restore or an import; ended: its last state"`
 	Version uint32    `json:"game_version" doc:"version of the game that saved it"`
 	Tick    uint32    `json:"tick"`
 	Bytes   int       `json:"bytes" doc:"size of the state"`
@@ -118,6 +118,13 @@ func (s *Service) restore(c *admin.Call, in restoreIn) (restoredWorld, error) {
 	if err != nil {
 		return restoredWorld{}, problemOf(err)
 	}
+	ended, err := s.cfg.Durable.HasEnded(c, in.ID)
+	if err != nil {
+		return restoredWorld{}, err
+	}
+	if ended { // its id has a result, so the state becomes that of the world which has its name now
+		return s.install(c, file, "", true)
+	}
 	to, err := s.cfg.Durable.Load(file)
 	if err != nil {
 		return restoredWorld{}, problemOf(err)
@@ -150,6 +157,11 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	if err != nil {
 		return out, invalid{fmt.Errorf("file is not base64: %w", err)}
 	}
+	return s.install(c, file, in.Name, in.Replace == "true")
+}
+
+// install creates or replaces a world with the state in a match file. name is "" for the one in that file.
+func (s *Service) install(c *admin.Call, file []byte, name string, replace bool) (out restoredWorld, err error) {
 	to, err := s.cfg.Durable.Load(file)
 	if err != nil {
 		return out, problemOf(err)
@@ -158,7 +170,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	if !def.Worlds {
 		return out, errUnloadable(fmt.Errorf("game %s has no worlds", def.Name))
 	}
-	named, err := Spec(def, cmp.Or(in.Name, to.Name))
+	named, err := Spec(def, cmp.Or(name, to.Name))
 	if err != nil {
 		return out, err
 	}
@@ -166,7 +178,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 	switch exists := len(list) == 1 && names.PrefixOf(list[0].ID) == names.Prefix(def, named.Name); {
 	case err != nil:
 		return out, err
-	case exists && in.Replace != "true":
+	case exists && !replace:
 		return out, errExists
 	case exists:
 		return s.putBack(c, list[0].ID, to)
@@ -190,7 +202,7 @@ func (s *Service) importWorld(c *admin.Call, in importIn) (out restoredWorld, er
 		return out, nil
 	case err != nil:
 		return out, problemOf(err)
-	case in.Replace != "true": // somebody has just created it
+	case !replace: // somebody has just created it
 		return out, errExists
 	}
 	if to, err = s.cfg.Durable.Load(file); err != nil { // add may have used the first one up

@@ -46,8 +46,8 @@ func (s *Service) Routes() []admin.Route {
 			"End a world, and create a new one with its name", s.reset).Fails(vocab.ErrNotFound,
 			vocab.ErrBusy).At(owner).Slow(),
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
-			"End a world, and delete its state and history", s.delete).
-			Fails(vocab.ErrNotFound, vocab.ErrBusy).At(owner).Slow(),
+			"End a world unless it has ended, and delete its state and history", s.delete).
+			Fails(vocab.ErrNotFound, vocab.ErrBusy, vocab.ErrUnreachable).At(owner).Slow(),
 		s.releaseRoute(), s.moveRoute(),
 	}, s.historyRoutes()...)
 }
@@ -70,6 +70,7 @@ type worldPath struct {
 type listWorldsIn struct {
 	Game  string `query:"game" max:"64" pattern:"^[!-~]*$"`
 	Name  string `query:"name" max:"512" doc:"only the world with this name; the default game is the node's first"`
+	Ended string `query:"ended" enum:"true,false" doc:"true: the worlds that have ended, and still have a history"`
 	After string `query:"after" max:"64" pattern:"^[!-~]*$" doc:"cursor: next of the previous page"`
 	Limit int    `query:"limit" min:"1" max:"1000" default:"100"`
 }
@@ -80,7 +81,8 @@ type worldList struct {
 }
 
 func (s *Service) list(c *admin.Call, in listWorldsIn) (worldList, error) {
-	out, limit, name := worldList{Worlds: []vocab.Match{}}, cmp.Or(in.Limit, 100), ""
+	out, limit := worldList{Worlds: []vocab.Match{}}, cmp.Or(in.Limit, 100)
+	var name, prefix string
 	if in.Name != "" {
 		def, err := s.cfg.Host.Games().Find(in.Game)
 		if err != nil {
@@ -89,16 +91,25 @@ func (s *Service) list(c *admin.Call, in listWorldsIn) (worldList, error) {
 		if name, err = names.Normalize(in.Name); err != nil {
 			return out, invalid{err}
 		}
-		in.Game, in.After, limit = def.Name, names.Prefix(def, name), 1
+		in.Game, prefix = def.Name, names.Prefix(def, name)
 	}
-	list, err := s.cfg.Durable.Worlds(c, in.Game, in.After, limit+1)
+	var list []vocab.Match
+	var err error
+	switch {
+	case in.Ended == "true":
+		list, err = s.cfg.Durable.EndedWorlds(c, in.Game, prefix, in.After, limit+1)
+	case name != "":
+		list, err = s.cfg.Durable.Worlds(c, in.Game, prefix, 1)
+	default:
+		list, err = s.cfg.Durable.Worlds(c, in.Game, in.After, limit+1)
+	}
 	s.cfg.Host.ShowStopped(c, list)
 	for _, m := range list[:min(len(list), limit)] {
 		if m.Scores, m.Result = []loop.PlayerScore{}, nil; name == "" || m.Name == name {
 			out.Worlds = append(out.Worlds, m)
 		}
 	}
-	if name == "" && len(list) > limit {
+	if len(list) > limit {
 		out.Next = list[limit-1].ID
 	}
 	return out, err
@@ -149,16 +160,24 @@ func exportOf(c *admin.Call, x durable.Snapshot) worldExport {
 }
 
 func (s *Service) delete(c *admin.Call, in worldPath) (admin.Nothing, error) {
-	if err := s.cfg.Host.DeleteMatch(in.ID); err != nil {
-		return admin.Nothing{}, err
+	missing := s.cfg.Host.DeleteMatch(in.ID)
+	if missing != nil && !errors.Is(missing, vocab.ErrNotFound) {
+		return admin.Nothing{}, missing
 	}
 	ctx, cancel := context.WithTimeout(c, peers.CallTime)
 	defer cancel()
-	_ = retry(ctx, notGone, func() error { // its state is removed just after its end, or when the database is back
+	err := retry(ctx, notGone, func() error { // its state is removed just after its end, or when the database is back
 		_, err := s.cfg.Durable.ReadWorld(ctx, in.ID)
 		return cmp.Or(err, vocab.ErrBusy)
 	})
-	return admin.Nothing{}, nil
+	if !errors.Is(err, vocab.ErrNotFound) {
+		return admin.Nothing{}, peers.Unavailable("the world has ended, but its state has not been deleted yet")
+	}
+	erased, err := s.cfg.Durable.EraseHistory(c, in.ID)
+	if err != nil || erased {
+		return admin.Nothing{}, err
+	}
+	return admin.Nothing{}, missing
 }
 
 type resetWorld struct {
@@ -197,7 +216,7 @@ func (s *Service) reset(c *admin.Call, in worldPath) (out resetWorld, err error)
 		err = vocab.ErrUnreachable
 	}
 	if err != nil {
-		return out, fmt.Errorf("the world was deleted, but its successor was not created: %w", err)
+		return out, fmt.Errorf("the world has ended, but its successor was not created: %w", err)
 	}
 	return out, nil
 }

@@ -94,7 +94,7 @@ func New(cfg Config) *Service {
 		s.stores = append(s.stores, s.rows)
 	}
 	s.worlds = s.stores[len(s.stores)-1]
-	s.historian = newHistorian(&s.node, s.worlds)
+	s.historian = newHistorian(&s.node, s.worlds, s.folder)
 	cfg.Host.UseDisk(s)
 	cfg.Router.UseDisk(s)
 	return s

@@ -20,15 +20,16 @@ const (
 )
 
 // historian adds the periodic entries to the histories of the worlds that run on this node, one at a time. It takes
-// them from the store, so it costs their ticks nothing.
+// them from the store, so it costs their ticks nothing. It also erases the histories of worlds that ended long ago.
 type historian struct {
 	// static
-	node  *storage.Node
-	store storage.Store
-	life  context.Context
-	end   context.CancelFunc
-	woken chan string
-	work  sync.WaitGroup
+	node   *storage.Node
+	store  storage.Store
+	folder storage.Histories // which may have some from before the node joined a cluster
+	life   context.Context
+	end    context.CancelFunc
+	woken  chan string
+	work   sync.WaitGroup
 
 	mu       sync.Mutex      // guards the following
 	turns    map[string]turn // of the worlds that run here, or have done so in the last hour
@@ -41,8 +42,9 @@ type turn struct {
 	running time.Time // or else at this time, if it runs
 }
 
-func newHistorian(node *storage.Node, store storage.Store) *historian {
-	h := &historian{node: node, store: store, woken: make(chan string, maxWoken), turns: map[string]turn{}}
+func newHistorian(node *storage.Node, store storage.Store, folder storage.Histories) *historian {
+	h := &historian{node: node, store: store, folder: folder, woken: make(chan string, maxWoken),
+		turns: map[string]turn{}}
 	h.life, h.end = context.WithCancel(node.Peers.Life())
 	return h
 }
@@ -74,12 +76,17 @@ func (h *historian) start() {
 	h.work.Go(func() {
 		ticker := time.NewTicker(historyAgain)
 		defer ticker.Stop()
+		var expired time.Time
 		for {
 			select {
 			case id := <-h.woken:
 				h.serve(id)
 			case <-ticker.C:
 				h.sweep()
+				if time.Since(expired) >= history.Interval {
+					expired = time.Now()
+					h.expire()
+				}
 			case <-h.life.Done():
 				return
 			}
@@ -101,6 +108,14 @@ func (h *historian) sweep() {
 		if h.node.Host.Get(id) != nil {
 			h.serve(id)
 		}
+	}
+}
+
+func (h *historian) expire() {
+	span := h.node.History
+	err := errors.Join(expireHistories(h.life, h.folder, span), expireHistories(h.life, h.store, span))
+	if err != nil && h.life.Err() == nil {
+		h.node.Log.Warn("cannot delete the histories of ended worlds", "err", err)
 	}
 }
 
@@ -135,7 +150,7 @@ func (h *historian) look(id string) time.Duration {
 	switch left := history.Interval - time.Since(history.Newest(head).Time); {
 	case err != nil:
 	case h.node.History <= 0 && len(head) > 0:
-		err = h.store.UpdateHistory(h.life, id, func([]byte) ([]byte, error) { return nil, nil })
+		_, err = eraseHistory(h.life, h.store, id)
 	case h.node.History <= 0:
 	case len(head) > 0 && left > 0:
 		return min(left, history.Interval)

@@ -27,7 +27,7 @@ func (s *slowStore) Read(context.Context, string) (storage.Stored, error) {
 func TestHistorianBoundsItsWork(t *testing.T) {
 	withStore(t, false, func(r *rig) {
 		store := &slowStore{Store: r.worlds}
-		h := newHistorian(&r.node, store)
+		h := newHistorian(&r.node, store, r.folder)
 		for i := range 2 * (maxWoken + 5) {
 			h.follow(strconv.Itoa(i/2), false)
 		}

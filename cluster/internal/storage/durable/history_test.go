@@ -24,7 +24,7 @@ import (
 func TestHistory(t *testing.T) {
 	for name, test := range map[string]func(*rig){
 		"periodic": periodicEntries, "versions": entriesOfVersions, "put back": putBackAndUndo,
-		"unloadable": putBackUnloadable, "refused": refusedStates, "delete": historyEndsWithItsWorld, "off": historyOff,
+		"unloadable": putBackUnloadable, "refused": refusedStates, "end": historyOutlastsItsWorld, "off": historyOff,
 		"hourly": hourlyEntries, "events": putBackKeepsEvents,
 	} {
 		t.Run(name, func(t *testing.T) { withBothStores(t, test) })
@@ -235,41 +235,62 @@ func (r *rig) histories() int {
 	return len(files)
 }
 
-func historyEndsWithItsWorld(r *rig) {
+func historyOutlastsItsWorld(r *rig) {
+	ctx := r.t.Context()
 	for _, awake := range []bool{false, true} {
 		town := r.addVisitedWorld()
 		to, err := r.Load(r.entry(town, 1))
-		if r.check(err); awake {
+		r.check(err)
+		if awake {
 			r.wantCount(town, 2)
 		}
 		r.check(r.node.Host.DeleteMatch(town))
 		time.Sleep(time.Second)
-		_, _, err = r.History(r.t.Context(), town)
+		_, err = r.PutBack(ctx, town, to)
 		r.wantError(err, vocab.ErrNotFound)
-		_, err = r.PutBack(r.t.Context(), town, to)
-		if r.wantError(err, vocab.ErrNotFound); r.histories() > 0 {
-			r.t.Fatal("the history is left")
+		if r.db != nil {
+			r.check(r.db.Prune(ctx))
 		}
-	}
-	for _, statement := range []string{ // as v0.4.0 deletes a world, and later its tombstone
-		`UPDATE overtime_matches SET status = 'ended', name = '', prefix = '', due = 1 << 60`,
-		`DELETE FROM overtime_matches`,
-	} {
-		town := r.addVisitedWorld()
-		r.stop()
-		if r.db == nil {
-			r.check(os.Remove(filepath.Join(r.data, "matches", town+".match")))
-		} else {
-			r.check(r.db.Prune(r.t.Context()))
-			if r.histories() != 1 {
-				r.t.Error("the history of a world that lasts is pruned")
+		r.restart(tallyGame(1))
+		last := r.wantHistory(town, "ended v1 2", "periodic v1 1")[0]
+		list, err := r.EndedWorlds(ctx, "", "", "", 9)
+		if err != nil || len(list) != 1 || list[0].ID != town || list[0].Name != "town" {
+			r.t.Fatalf("the ended worlds are %+v: %v", list, err)
+		}
+		successor := r.addWorld("town")
+		r.putBack(successor, r.entry(town, last.Number))
+		r.wantCount(successor, 2)
+		r.check(r.node.Host.DeleteMatch(successor))
+		time.Sleep(time.Second)
+		if found, err := r.EraseHistory(ctx, successor); !found || err != nil || r.histories() != 1 {
+			r.t.Fatalf("found %t, %d histories: %v", found, r.histories(), err)
+		}
+		for _, step := range []struct {
+			after time.Duration
+			left  int
+		}{{history.DefaultSpan - time.Hour, 1}, {time.Hour, 0}} {
+			r.stop()
+			time.Sleep(step.after)
+			r.start(tallyGame(1))
+			time.Sleep(2 * historyAgain)
+			if r.histories() != step.left {
+				r.t.Fatalf("%d histories are left, want %d", r.histories(), step.left)
 			}
-			r.count(statement)
-			r.check(r.db.Prune(r.t.Context()))
 		}
-		if r.start(tallyGame(1)); r.histories() > 0 {
-			r.t.Fatal("the history of a world that v0.4.0 has deleted is left")
-		}
+		_, _, err = r.History(ctx, town)
+		r.wantError(err, vocab.ErrNotFound)
+	}
+	town := r.addVisitedWorld()
+	r.stop()
+	if r.db == nil {
+		r.check(os.Remove(filepath.Join(r.data, "matches", town+".match")))
+	} else {
+		r.count(`DELETE FROM overtime_matches`)
+		r.check(r.db.Prune(ctx))
+	}
+	r.start(tallyGame(1))
+	if r.histories() > 0 {
+		r.t.Fatal("a history without a world or an end is left")
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 // This file shows the history of a world, and puts a world back. Errors are those of storage.Store, unless a function
 // says otherwise.
 
-// History returns the entries of a world's history, newest first, and its size in bytes. The error may also be
-// history.ErrNewer.
+// History returns the entries of a world's history, newest first, and its size in bytes. The world may have ended. The
+// error may also be history.ErrNewer.
 func (s *Service) History(ctx context.Context, id string) (entries []history.Entry, size int, err error) {
 	data, err := s.readHistory(ctx, id)
 	if err == nil {
@@ -28,10 +28,15 @@ func (s *Service) readHistory(ctx context.Context, id string) ([]byte, error) {
 	if !isWorld(id) {
 		return nil, vocab.ErrNotFound
 	}
-	if _, err := s.worlds.Find(ctx, id); err != nil {
+	ended, err := s.HasEnded(ctx, id)
+	if err != nil {
 		return nil, err
 	}
-	return s.worlds.ReadHistory(ctx, id, false)
+	data, err := s.worlds.ReadHistory(ctx, id, false)
+	if ended && err == nil && len(data) == 0 {
+		return nil, vocab.ErrNotFound
+	}
+	return data, err
 }
 
 // HistoryFile returns the match file of an entry. The error may also be one of history.File.

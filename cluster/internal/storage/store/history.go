@@ -1,6 +1,9 @@
 package store
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // The table overtime_history has the earlier states of worlds, one row for each world; see package durable/history.
 
@@ -18,7 +21,7 @@ func (s *Store) ReadHistory(ctx context.Context, id string, limit int) (data []b
 }
 
 // WriteHistory replaces a revision of a world's history, or without data deletes it. It reports false if the history
-// has another revision by now. It writes nothing for a world that has ended, and then reports true.
+// has another revision by now. It begins none for a world that has ended, and then reports true.
 func (s *Store) WriteHistory(ctx context.Context, id string, data []byte, revision int64) (done bool, err error) {
 	const lasts = `SELECT 1 FROM overtime_matches WHERE id = $1 AND status <> 'ended'`
 	err = s.autocommit(ctx, func(c *conn) {
@@ -28,10 +31,28 @@ func (s *Store) WriteHistory(ctx context.Context, id string, data []byte, revisi
 		case revision != 0:
 			done = c.exec(`UPDATE overtime_history SET revision = $3, data = $4 WHERE match_id = $1 AND revision = $2`,
 				id, revision, newToken(), data) == 1
-		default: // if the world ends at this moment, Prune deletes the row
+		default:
 			done = !c.row(lasts, []any{id}, new(int)) || c.exec(`INSERT INTO overtime_history (match_id, revision, data)
 				VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`, id, newToken(), data) == 1
 		}
 	})
 	return done && err == nil, err
+}
+
+// EndedWorld is a world of which only the history is left.
+type EndedWorld struct {
+	ID    string
+	Ended time.Time // by the database's clock
+}
+
+// EndedWorlds returns up to limit of them whose ids come after one, in order.
+func (s *Store) EndedWorlds(ctx context.Context, after string, limit int) (list []EndedWorld, err error) {
+	err = s.view(ctx, func(c *conn) {
+		var id string
+		var due int64
+		c.each(`SELECT id, due FROM overtime_matches JOIN overtime_history ON match_id = id
+			WHERE due > 0 AND status = 'ended' AND id > $1 ORDER BY id LIMIT $2`, []any{after, limit}, []any{&id, &due},
+			func() { list = append(list, EndedWorld{id, time.UnixMilli(due).Add(-TombstoneLife)}) })
+	})
+	return list, err
 }

@@ -32,9 +32,15 @@ func TestHistoryIsReplacedByRevision(t *testing.T) {
 			}
 		}
 		write("", second, true, "")
-		write("three", 0, true, "three")
+		third := write("three", 0, true, "three")
 		_, err = s.EndMatch(ctx, x.ID, x.FencingToken)
 		check(t, err)
+		check(t, s.update(ctx, func(c *conn) { c.exec(`UPDATE overtime_matches SET due = 1`) }))
+		check(t, s.Prune(ctx))
+		if list, err := s.EndedWorlds(ctx, "", 9); len(list) != 1 || list[0].ID != x.ID || err != nil {
+			t.Fatalf("the ended worlds are %v: %v", list, err)
+		}
+		write("", third, true, "")
 		write("of an ended world", 0, true, "")
 	})
 }

@@ -15,7 +15,7 @@ import (
 // one token are ordered by the term of their owner and by their tick.
 //
 // The column due is a time of the database's clock, or 0. A running match counts as lost then, a sleeping one has a
-// deadline, and the row of an ended one is deleted.
+// deadline, and the row of an ended one is deleted, once it has no history.
 
 const (
 	// RenewalLife is how long a write or a renewal protects a running match from being revived.
@@ -217,7 +217,7 @@ func (s *Store) claimMatch(ctx context.Context, x *Match, term uint32, condition
 }
 
 // EndMatch replaces a match that has a fencing token by a tombstone, which frees its name. It reports whether there was
-// one.
+// one. A world keeps its history.
 func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended bool, err error) {
 	err = s.update(ctx, func(c *conn) {
 		due, offset := c.clock(TombstoneLife)
@@ -226,19 +226,18 @@ func (s *Store) EndMatch(ctx context.Context, id string, token int64) (ended boo
 		if ended {
 			c.writeSeats(&Checkpoint{Match: Match{ID: id}})
 			c.deleteChanges(id)
-			c.exec(`DELETE FROM overtime_history WHERE match_id = $1`, id)
 		}
 	})
 	return ended && err == nil, err
 }
 
 func (c *conn) pruneMatches() {
-	for _, table := range []string{"overtime_changes", "overtime_history"} { // of matches that have ended meanwhile
-		c.exec(`DELETE FROM ` + table + ` WHERE NOT EXISTS (
-			SELECT 1 FROM overtime_matches WHERE id = match_id AND status <> 'ended')`)
-	}
+	c.exec(`DELETE FROM overtime_changes WHERE NOT EXISTS (
+		SELECT 1 FROM overtime_matches WHERE id = match_id AND status <> 'ended')`) // their matches have ended
+	c.exec(`DELETE FROM overtime_history WHERE NOT EXISTS (SELECT 1 FROM overtime_matches WHERE id = match_id)`)
 	clock, offset := c.clock(0)
-	c.exec(`DELETE FROM overtime_matches WHERE due > 0 AND due < `+clock+` AND status = 'ended'`, offset)
+	c.exec(`DELETE FROM overtime_matches WHERE due > 0 AND due < `+clock+` AND status = 'ended'
+		AND NOT EXISTS (SELECT 1 FROM overtime_history WHERE match_id = id)`, offset)
 }
 
 // RenewMatches protects running matches from being revived, and returns the ids of those whose tokens still hold.

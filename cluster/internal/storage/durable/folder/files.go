@@ -81,6 +81,7 @@ func (s *Store) SetAside(id string, file []byte, why error) {
 // removeEnded removes the file of a match that has a result, once the disk has that. Until then a crash would leave
 // no trace of the match.
 func (s *Store) removeEnded(id string) {
+	s.keepHistory(id)
 	if s.cfg.Results.Saved() {
 		s.Remove(id)
 		return
@@ -119,7 +120,7 @@ func (s *Store) Replace(id string, file []byte) error {
 	return save(disk.NewLog(disk.LogConfig{Path: s.path(id), Create: s.cfg.Create}), file)
 }
 
-// Remove removes the file of a match, and its history.
+// Remove removes the file of a match, and the history of a world that has not ended here.
 func (s *Store) Remove(id string) {
 	s.release(id)
 	_ = os.Remove(s.path(id) + attemptSuffix) // there rarely is one

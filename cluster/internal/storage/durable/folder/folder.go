@@ -8,7 +8,8 @@
 // When a match leaves the node, its host.Exit says what remains: nothing, the marker, or its state (keeper.go). In a
 // cluster the other nodes are asked about such a file until it can be removed, continued or reported as lost
 // (settle.go). A state becomes a marker again before its match continues there (resume.go). A state that this program
-// cannot load is kept (versions.go). A world also has a file with its history (history.go).
+// cannot load is kept (versions.go). A world also has a file with its history, which outlasts it
+// (history.go).
 //
 // Match files are only appended to. To start over, one is written under the suffix ".new", and renamed once it is
 // synced. A crash may leave both.
@@ -21,6 +22,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
@@ -64,10 +66,11 @@ type Store struct {
 	parked       map[string]uint32 // terms of the matches that this process has parked
 	unsaved      map[string][]byte // files with the state of a match that has left, which the disk did not take
 	asleep       map[string]*sleeper
-	seats        map[string][]string // sleeping matches by player
-	unknown      map[string]bool     // in a cluster: matches whose files are Unreadable even to their Status
-	ended        []string            // matches whose files wait for their results to be written
-	halting      map[string]int      // worlds that must not wake, by the number of rewrites that wait for them
+	seats        map[string][]string  // sleeping matches by player
+	unknown      map[string]bool      // in a cluster: matches whose files are Unreadable even to their Status
+	ended        []string             // matches whose files wait for their results to be written
+	halting      map[string]int       // worlds that must not wake, by the number of rewrites that wait for them
+	endedWorlds  map[string]time.Time // that have a history, and when they ended
 	worldsAsleep int
 	stopped      bool
 	work         sync.WaitGroup
@@ -84,6 +87,7 @@ func New(cfg Config) *Store {
 		cfg: cfg, restored: make(chan struct{}), files: map[string]*keeper{}, pending: map[string]*unsettled{},
 		parked: map[string]uint32{}, unsaved: map[string][]byte{}, asleep: map[string]*sleeper{},
 		seats: map[string][]string{}, unknown: map[string]bool{}, halting: map[string]int{},
+		endedWorlds: map[string]time.Time{},
 	}
 	s.life, s.end = context.WithCancel(cfg.Peers.Life())
 	return s

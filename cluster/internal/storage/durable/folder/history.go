@@ -12,11 +12,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 )
 
 // Names within the data folder. A history is only ever replaced as a whole.
@@ -76,11 +78,13 @@ func (s *Store) UpdateHistory(ctx context.Context, id string, change func([]byte
 	}
 	updated, err := change(old)
 	switch path := historyPath(s.cfg.Data, id); {
-	case err != nil || bytes.Equal(updated, old) || !s.Exists(id):
+	case err != nil || bytes.Equal(updated, old):
 		return err
 	case len(updated) == 0:
-		err = os.Remove(path)
-	default:
+		if err = os.Remove(path); err == nil {
+			s.setEnded(id, time.Time{})
+		}
+	case s.Exists(id):
 		if err = disk.MakeFolder(filepath.Dir(path)); err == nil {
 			err = disk.ReplaceBytes(path, updated)
 		}
@@ -88,9 +92,50 @@ func (s *Store) UpdateHistory(ctx context.Context, id string, change func([]byte
 	return unreachable(err)
 }
 
-// removeHistory follows the removal of a match's file.
+// EndedWorlds implements storage.Histories.
+func (s *Store) EndedWorlds(_ context.Context, after string, limit int) (list []storage.EndedWorld, _ error) {
+	s.mu.Lock()
+	for id, at := range s.endedWorlds {
+		if id > after {
+			list = append(list, storage.EndedWorld{ID: id, Ended: at})
+		}
+	}
+	s.mu.Unlock()
+	slices.SortFunc(list, func(a, b storage.EndedWorld) int { return strings.Compare(a.ID, b.ID) })
+	return list[:min(len(list), limit)], nil
+}
+
+// setEnded notes when the world of a history has ended, or with the zero time that the history is gone.
+func (s *Store) setEnded(id string, at time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if at.IsZero() {
+		delete(s.endedWorlds, id)
+	} else {
+		s.endedWorlds[id] = at
+	}
+}
+
+// keepHistory precedes the removal of an ended match's file, which becomes the last entry of a world's history.
+func (s *Store) keepHistory(id string) {
+	if !names.IsWorld(id) || !s.cfg.Peers.Alone() || s.cfg.History <= 0 {
+		return
+	}
+	f, _, _ := s.Peek(id) // a damaged file has no state
+	if err := s.cfg.RememberEnd(s.life, s, id, f); err != nil {
+		s.cfg.Log.Error("cannot add the last state to the history of a world", "match", id, "err", err)
+	}
+	if _, err := os.Stat(historyPath(s.cfg.Data, id)); err == nil {
+		s.setEnded(id, time.Now())
+	}
+}
+
+// removeHistory follows the removal of a match's file, and does nothing after keepHistory.
 func (s *Store) removeHistory(id string) {
-	if !names.IsWorld(id) {
+	s.mu.Lock()
+	_, kept := s.endedWorlds[id]
+	s.mu.Unlock()
+	if kept || !names.IsWorld(id) {
 		return
 	}
 	defer s.histories.lock(id)()
@@ -99,22 +144,32 @@ func (s *Store) removeHistory(id string) {
 	}
 }
 
-// removeOrphans removes the histories of worlds that have no file, and the files of replacements that a crash has
-// interrupted. A world counts as lost unless its result says otherwise. ids are sorted.
-func (s *Store) removeOrphans(ids []string) {
+// findEnded goes through the histories of worlds that have no file. It removes those without an end, and the files of
+// replacements that a crash has interrupted. Such a world counts as lost unless its result says otherwise. ids are
+// sorted.
+func (s *Store) findEnded(ids []string) {
 	dir := filepath.Join(s.cfg.Data, historyFolder)
 	entries, _ := os.ReadDir(dir) // there often is no such folder
 	for _, e := range entries {
 		id, whole := strings.CutSuffix(e.Name(), historySuffix)
 		if _, found := slices.BinarySearch(ids, id); whole && !found {
-			if result, over := s.cfg.Results.Get(id); !over || result.Rank().Lost() {
-				s.rescueHistory(id)
-			}
-			s.removeHistory(id)
+			s.adoptHistory(id)
 		} else if strings.HasPrefix(id, ".") && strings.Contains(id, historySuffix+"-") {
 			_ = os.Remove(filepath.Join(dir, e.Name())) // the next start tries again
 		}
 	}
+}
+
+func (s *Store) adoptHistory(id string) {
+	head, _ := readHistory(s.cfg.Data, id, true) // it then has no end
+	if last := history.Newest(head); last.Reason == history.Ended {
+		s.setEnded(id, last.Time)
+		return
+	}
+	if result, over := s.cfg.Results.Get(id); !over || result.Rank().Lost() {
+		s.rescueHistory(id)
+	}
+	s.removeHistory(id)
 }
 
 // rescueHistory keeps the newest entry of a world that is lost, so that an operator can import it.

@@ -33,7 +33,7 @@ func (s *Store) Restore() (keyed []results.Result) {
 	if err != nil {
 		s.cfg.Log.Error("matches from the previous run not restored", "err", err)
 	} else {
-		s.removeOrphans(slices.Sorted(slices.Values(all)))
+		s.findEnded(slices.Sorted(slices.Values(all)))
 	}
 	var mu sync.Mutex // guards keyed and outdated
 	var outdated []string
@@ -105,6 +105,7 @@ func (s *Store) restoreFile(id string, f *matchfile.File) *matchfile.File {
 			s.SetAside(id, file, f.Unreadable)
 		}
 		s.cfg.Results.Republish(id) // the file is removed last, so the result may not be in the webhook's spool
+		s.keepHistory(id)
 		s.Remove(id)
 	case f.Status == "" && !s.cfg.Peers.Alone(): // it may be no more than the marker of a match that is elsewhere
 		s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)

@@ -40,6 +40,7 @@ const (
 	Periodic Reason = "periodic"
 	Version  Reason = "version"  // another version of the game has taken the world over
 	Replaced Reason = "replaced" // by a restore or an import
+	Ended    Reason = "ended"    // the world's last state
 )
 
 // Entry describes one state.

@@ -3,12 +3,16 @@ package rows
 import (
 	"bytes"
 	"context"
+	"errors"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/names"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -56,6 +60,40 @@ func (s *Store) UpdateHistory(ctx context.Context, id string, change func([]byte
 		}
 	}
 	return peers.Unavailable("other nodes keep writing the history of the world")
+}
+
+// EndedWorlds implements storage.Histories.
+func (s *Store) EndedWorlds(ctx context.Context, after string, limit int) (list []storage.EndedWorld, err error) {
+	if s.unused.Load() {
+		return nil, nil
+	}
+	var ended []store.EndedWorld
+	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
+		ended, err = db.EndedWorlds(ctx, after, limit)
+		return err
+	})
+	for _, x := range ended {
+		list = append(list, storage.EndedWorld(x))
+	}
+	return list, err
+}
+
+// keepLast adds the row of a world that is about to end to its history. It fails only if a later attempt may succeed.
+func (s *Store) keepLast(ctx context.Context, id string, token int64) error {
+	if !names.IsWorld(id) || s.cfg.History <= 0 {
+		return nil
+	}
+	row, err := s.read(ctx, id)
+	if err == nil && row.FencingToken == token {
+		err = s.cfg.RememberEnd(ctx, s, id, fileOf(row, s.cfg.Host.Games()))
+	}
+	if errors.Is(err, vocab.ErrUnreachable) {
+		return err
+	}
+	if err != nil && !errors.Is(err, vocab.ErrNotFound) {
+		s.cfg.Log.Error("cannot add the last state to the history of a world", "match", id, "err", err)
+	}
+	return nil
 }
 
 // uploadHistory copies the history of a world from a data folder, unless the store has a later one.

@@ -189,8 +189,12 @@ func (s *Store) write(ctx context.Context, x *store.Checkpoint) (written bool, e
 	return written, err
 }
 
-// endRow replaces the row of a match by a tombstone, unless the token has been superseded.
+// endRow replaces the row of a match by a tombstone, unless the token has been superseded. The last state of a world
+// goes into its history.
 func (s *Store) endRow(ctx context.Context, id string, token int64) (ended bool, err error) {
+	if err := s.keepLast(ctx, id, token); err != nil {
+		return false, err
+	}
 	err = s.query(ctx, func(ctx context.Context, db *store.Store) (err error) {
 		ended, err = db.EndMatch(ctx, id, token)
 		return err

@@ -13,15 +13,23 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/history"
 )
 
-// Histories is the part of a Store that has the histories of its worlds; see package history. It deletes one together
-// with its world.
+// Histories is the part of a Store that has the histories of its worlds; see package history. A history outlasts its
+// world, until it is deleted.
 type Histories interface {
 	// ReadHistory returns the history of a world, which is empty if it has none. With head it returns only what
 	// history.Newest needs.
 	ReadHistory(ctx context.Context, id string, head bool) ([]byte, error)
 	// UpdateHistory replaces a history atomically by what change returns, and deletes it if that is empty. change may
-	// be called again, and its error is returned. A world that has ended gets none.
+	// be called again, and its error is returned. A world that has ended gets no new one.
 	UpdateHistory(ctx context.Context, id string, change func(old []byte) ([]byte, error)) error
+	// EndedWorlds returns up to limit ended worlds that have a history, and whose ids come after one, in order.
+	EndedWorlds(ctx context.Context, after string, limit int) ([]EndedWorld, error)
+}
+
+// EndedWorld is a world of which only the history is left.
+type EndedWorld struct {
+	ID    string
+	Ended time.Time
 }
 
 // Remember adds a match file to the history of a world, and returns the number of its entry. f is that file decoded.
@@ -54,4 +62,22 @@ func (n *Node) RememberVersion(ctx context.Context, in Histories, f *matchfile.F
 		n.Log.Warn("cannot add the state before a change of version to the world's history", "match", id, "err", err)
 	}
 	return !errors.Is(err, vocab.ErrUnreachable)
+}
+
+// RememberEnd is called before the last state of a world is removed. It runs no game logic. If the file has no state,
+// the newest entry is repeated, so that the history says when its world has ended.
+func (n *Node) RememberEnd(ctx context.Context, in Histories, id string, f *matchfile.File) error {
+	if f.Unreadable != nil || f.State == nil || f.Header.Match != id {
+		data, err := in.ReadHistory(ctx, id, false)
+		if err != nil {
+			return err
+		}
+		file, _ := history.File(data, history.Newest(data).Number) // there may be none
+		if f, err = matchfile.Decode(file); err != nil || f.State == nil {
+			return nil
+		}
+	}
+	file := f.Standalone()
+	_, err := n.Remember(ctx, in, id, history.Ended, f, file, file)
+	return err
 }

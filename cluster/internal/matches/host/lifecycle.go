@@ -78,6 +78,13 @@ func (m *Match) Leave(e Exit) {
 	}
 }
 
+// EndAsLost ends a match that has been continued only to store what it owes. It stops as it would with its node, so it
+// blames no player, but its result says that it is lost. It does not block. Any goroutine.
+func (m *Match) EndAsLost(why string) {
+	m.lostFor.Store(&why)
+	m.Stop(loop.OverShutdown)
+}
+
 // Suspends reports whether the match has been told to leave for a store, from which its last tick is continued.
 func (m *Match) Suspends() bool {
 	e := Exit(m.asked.Load())
@@ -135,7 +142,9 @@ func (h *Host) finish(m *Match, over func()) {
 		h.stopped.note(failedStop(m))
 	}
 	m.exit.Store(uint32(exit))
-	h.exits[exit].Add(1)
+	if exit != Ended || m.lostFor.Load() == nil { // else end counts it
+		h.exits[exit].Add(1)
+	}
 	if exit.Remains() != Nothing {
 		if over != nil && (exit == Asleep || exit == Fenced || exit == Failed || exit == Relocated) {
 			over()
@@ -179,6 +188,10 @@ func (h *Host) end(m *Match) {
 	}
 	r.Roster, r.Ended = nil, time.Now().UTC().Round(time.Millisecond)
 	r.Unused = i.Entered == 0 && len(r.Result) == 0 && i.Outcome != loop.OverFailed
+	if why := m.lostFor.Load(); why != nil {
+		r.Outcome, r.Unused = vocab.OutcomeLost, false
+		h.noteLost(r.Match, *why)
+	}
 	if log, err := loop.DecodeDiagnostics(m.Diagnostics()); err == nil && i.Entered > 0 {
 		log.Ended = true
 		log.Trim(r.Ended.UnixMilli())
@@ -198,9 +211,13 @@ func (h *Host) Lose(m vocab.Match, spec vocab.MatchSpec, key []byte, why string)
 	if h.cfg.Results.Has(m.ID) {
 		return
 	}
+	h.noteLost(m, why)
+	h.endStored(m, spec, key, vocab.OutcomeLost)
+}
+
+func (h *Host) noteLost(m vocab.Match, why string) {
 	h.exits[Lost].Add(1)
 	h.cfg.Log.Error("match lost", "match", m.ID, "game", m.Game, "cause", why)
-	h.endStored(m, spec, key, vocab.OutcomeLost)
 }
 
 // Deleted is Lose for a stored match that an operator has deleted.

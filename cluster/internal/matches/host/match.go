@@ -49,6 +49,7 @@ type Match struct {
 	asked      atomic.Uint32              // the Exit that Leave was given first
 	exit       atomic.Uint32              // the Exit by which it has left
 	replaced   atomic.Bool                // it is a room whose creator has asked for another one
+	lostFor    atomic.Pointer[string]     // see EndAsLost; nil: it is not lost
 	gate       gate                       // for what operators want of the match; locks itself
 	released   watermark                  // see Release; locks itself
 	protection atomic.Pointer[Protection] // what the API shows; nil: nothing yet

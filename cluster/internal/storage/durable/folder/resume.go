@@ -74,8 +74,11 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		return nil, 0, err
 	}
 	down := time.Since(f.Alive)
-	if down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !core.Closing() && !def.Unattended {
-		s.lose(id, f, fmt.Sprintf("the server was down for %v", down.Round(time.Second)))
+	expired := down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !core.Closing() && !def.Unattended
+	tooLong := fmt.Sprintf("the server was down for %v", down.Round(time.Second))
+	owes := f.Status == matchfile.Running && s.cfg.Host.Progress() // a match that has left has stored its writes
+	if expired && !owes {
+		s.lose(id, f, tooLong)
 		return nil, 0, nil
 	}
 	s.reportAltered(id, f, core)
@@ -89,6 +92,8 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 	tick = core.Tick()
 	m, err = s.start(cfg, core, f)
 	switch {
+	case err == nil && expired:
+		m.EndAsLost(tooLong)
 	case err == nil:
 		s.cfg.Log.Log(s.life, level, event, "match", id, "epoch", m.Config().Epoch, "tick", tick)
 	case !errors.Is(err, vocab.ErrUnreachable) && !s.isStopped():

@@ -16,7 +16,8 @@ import (
 //
 // Nested members are kept too. Entries of maps are matched by their keys, and elements of arrays by their indexes. An
 // element of a slice is matched if it is unchanged, or by its id: the field that is tagged show:"id", or else one named
-// ID. What save no longer has stays gone.
+// ID. One without an id is otherwise matched with the closest one that has the same strings, and at least one equal
+// member that is not zero. What save no longer has stays gone.
 //
 // MergeSave returns an error if stored does not decode into T, or if save cannot be encoded. A prediction module does
 // not have it.
@@ -24,12 +25,17 @@ func MergeSave[T any](stored []byte, save T) ([]byte, error) {
 	if err := Unmarshal(stored, new(T)); err != nil {
 		return nil, err
 	}
-	return encodeSave(adapt(reflect.TypeFor[T](), stored), &save)
+	return fullMerging.encodeSave(adapt(reflect.TypeFor[T](), stored), &save)
 }
+
+// merging says how the elements of slices are matched.
+type merging struct{ similar bool } // see behavior.SimilarElements
+
+var fullMerging = merging{similar: true}
 
 // encodeSave encodes the pointer save. later is nil, or the adapted save of a later version, whose unknown members are
 // kept. Those of an earlier one have been removed on purpose.
-func encodeSave(later []byte, save any) ([]byte, error) {
+func (g merging) encodeSave(later []byte, save any) ([]byte, error) {
 	if len(later) == 0 {
 		return encodeStored(save)
 	}
@@ -46,12 +52,12 @@ func encodeSave(later []byte, save any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return noteNames(t, keepUnknown(t, bytes.TrimSpace(later), known, next)), nil
+	return noteNames(t, g.keepUnknown(t, bytes.TrimSpace(later), known, next)), nil
 }
 
 // keepUnknown returns next with what stored has and known lacks. known is stored after a way through the type t, or nil
 // if t has left it out. t is nil where it does not tell the shape of the JSON.
-func keepUnknown(t reflect.Type, stored, known, next []byte) []byte {
+func (g merging) keepUnknown(t reflect.Type, stored, known, next []byte) []byte {
 	for t != nil && t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -62,25 +68,25 @@ func keepUnknown(t reflect.Type, stored, known, next []byte) []byte {
 	case bytes.Equal(stored, known) || stored[0] != next[0]:
 		return next
 	case next[0] == '{':
-		return keepMembers(t, parseObject(stored), parseObject(known), parseObject(next))
+		return g.keepMembers(t, parseObject(stored), parseObject(known), parseObject(next))
 	case next[0] == '[':
-		return keepElements(t, parseArray(stored), parseArray(known), parseArray(next))
+		return g.keepElements(t, parseArray(stored), parseArray(known), parseArray(next))
 	}
 	return next
 }
 
-func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
+func (g merging) keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 	fold := t == nil || t.Kind() == reflect.Struct // as package json matches the names of fields
 	var parts [][]byte
 	for _, m := range next.list {
 		if old := stored.get(m.name, fold); old != nil {
-			m.value = keepUnknown(memberType(t, m.name), old, known.get(m.name, fold), m.value)
+			m.value = g.keepUnknown(memberType(t, m.name), old, known.get(m.name, fold), m.value)
 		}
 		parts = append(parts, m.encode())
 	}
 	for _, m := range known.list {
 		if old := stored.get(m.name, fold); old != nil && next.get(m.name, fold) == nil {
-			if m.value = keepInOmitted(t, m.name, old, m.value); m.value != nil {
+			if m.value = g.keepInOmitted(t, m.name, old, m.value); m.value != nil {
 				parts = append(parts, m.encode())
 			}
 		}
@@ -95,7 +101,7 @@ func keepMembers(t reflect.Type, stored, known, next jsonObject) []byte {
 
 // keepInOmitted is keepUnknown for a member of t that is no longer encoded. A struct or an array has then not gone, but
 // is zero. It returns nil if there is nothing to keep.
-func keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
+func (g merging) keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
 	for _, f := range visibleFields(t) {
 		kind := f.Type.Kind()
 		if memberName(f) != name || kind != reflect.Struct && kind != reflect.Array || encodesItself(f.Type) {
@@ -109,14 +115,14 @@ func keepInOmitted(t reflect.Type, name string, stored, known []byte) []byte {
 		if err != nil {
 			return nil
 		}
-		if kept := keepUnknown(f.Type, stored, known, zero); !bytes.Equal(kept, zero) {
+		if kept := g.keepUnknown(f.Type, stored, known, zero); !bytes.Equal(kept, zero) {
 			return kept
 		}
 	}
 	return nil
 }
 
-func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
+func (g merging) keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 	var elem reflect.Type
 	if t != nil && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array) {
 		elem = t.Elem()
@@ -124,12 +130,17 @@ func keepElements(t reflect.Type, stored, known, next [][]byte) []byte {
 	if t != nil && t.Kind() == reflect.Array {
 		known = append(known, make([][]byte, len(stored))...) // the type may have left out a zero array
 		for i := range min(len(stored), len(next)) {
-			next[i] = keepUnknown(elem, stored[i], known[i], next[i])
+			next[i] = g.keepUnknown(elem, stored[i], known[i], next[i])
 		}
 		next = append(next, stored[min(len(stored), len(next)):]...)
 	} else {
-		for i, k := range pairElements(known[:min(len(stored), len(known))], next, idMember(elem)) {
-			next[i] = keepUnknown(elem, stored[k], known[k], next[i])
+		known, id := known[:min(len(stored), len(known))], idMember(elem)
+		pairs := pairElements(known, next, id)
+		if g.similar {
+			pairSimilar(pairs, known, next, id)
+		}
+		for i, k := range pairs {
+			next[i] = g.keepUnknown(elem, stored[k], known[k], next[i])
 		}
 	}
 	return encodeArray(next)

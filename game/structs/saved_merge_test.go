@@ -2,6 +2,7 @@ package structs_test
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/game/structs"
@@ -16,15 +17,28 @@ type olderNote struct{ Text string }
 
 type olderPet struct{ ID, Age int }
 
+type olderSword struct {
+	Name       string `json:",omitempty"`
+	Kind, Edge int    `json:",omitempty"`
+}
+
+func wear(h *olderHero) {
+	for i := range h.Swords {
+		h.Swords[i].Edge--
+	}
+	h.Swords = slices.DeleteFunc(h.Swords, func(s olderSword) bool { return s.Edge == 0 })
+}
+
 type olderHero struct {
-	Gold  int                  `json:",omitempty"`
-	Home  *olderNote           `json:",omitempty"`
-	Bank  map[string]olderNote `json:",omitempty"`
-	Bag   []olderItem          `json:",omitempty"`
-	Pets  []*olderPet          `json:",omitempty"`
-	Diary []olderNote          `json:",omitempty"`
-	Hands [2]olderNote         `json:",omitzero"`
-	Motto olderNote            `json:",omitzero"`
+	Swords []olderSword         `json:",omitempty"`
+	Gold   int                  `json:",omitempty"`
+	Home   *olderNote           `json:",omitempty"`
+	Bank   map[string]olderNote `json:",omitempty"`
+	Bag    []olderItem          `json:",omitempty"`
+	Pets   []*olderPet          `json:",omitempty"`
+	Diary  []olderNote          `json:",omitempty"`
+	Hands  [2]olderNote         `json:",omitzero"`
+	Motto  olderNote            `json:",omitzero"`
 }
 
 func TestMergeSave(t *testing.T) {
@@ -60,6 +74,16 @@ func TestMergeSave(t *testing.T) {
 			`{"Pets":[null,{"ID":7,"Age":2,"X":1}]}`},
 		"no id": {`{"Diary":[{"Text":"a","X":1},{"Text":"b","X":2}]}`, func(h *olderHero) { h.Diary[0].Text = "c" },
 			`{"Diary":[{"Text":"c"},{"Text":"b","X":2}]}`},
+		"worn, by name": {`{"Swords":[{"Name":"a","Edge":1,"X":1},{"Name":"b","Edge":2,"X":2}]}`, wear,
+			`{"Swords":[{"Name":"b","Edge":1,"X":2}]}`},
+		"worn, by kind": {`{"Swords":[{"Kind":1,"Edge":1,"X":1},{"Kind":2,"Edge":9,"X":2}]}`, wear,
+			`{"Swords":[{"Kind":2,"Edge":8,"X":2}]}`},
+		"worn, by distance": {
+			`{"Swords":[{"Name":"a","Edge":1,"X":1},{"Name":"a","Edge":9,"X":2},{"Name":"a","Edge":5,"X":3}]}`, wear,
+			`{"Swords":[{"Name":"a","Edge":8,"X":2},{"Name":"a","Edge":4,"X":3}]}`},
+		"replaced": {`{"Swords":[{"Name":"a","Edge":5,"X":1},{"Kind":1,"Edge":5,"X":2}]}`,
+			func(h *olderHero) { h.Swords = []olderSword{{"b", 0, 5}, {"", 2, 6}} },
+			`{"Swords":[{"Name":"b","Edge":5},{"Kind":2,"Edge":6}]}`},
 		"a longer array": {`{"Hands":[{"Text":"a","X":1},{"Text":""},{"Text":"c"}]}`,
 			func(h *olderHero) { h.Hands[0].Text = "b" }, `{"Hands":[{"Text":"b","X":1},{"Text":""},{"Text":"c"}]}`},
 	} {

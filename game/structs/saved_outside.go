@@ -18,7 +18,7 @@ import (
 // The error says that the save does not fit. Any goroutine may call it. A prediction module does not have it.
 func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode func() ([]byte, error), err error) {
 	t, by, later := reflect.TypeOf(save).Elem(), saveWriter(writer), []byte(nil)
-	encode = func() ([]byte, error) { return encodeSave(later, save) }
+	encode = func() ([]byte, error) { return fullMerging.encodeSave(later, save) }
 	if len(stored) == 0 {
 		return encode, nil
 	}

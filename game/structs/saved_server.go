@@ -74,7 +74,7 @@ func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
 	if t.writerOf(player) == laterVersion {
 		later = t.adapt(reflect.TypeOf(save), stored)
 	}
-	data, err := encodeSave(later, save)
+	data, err := merging{similar: t.match.has(behavior.SimilarElements)}.encodeSave(later, save)
 	if err != nil {
 		return nil, err
 	}

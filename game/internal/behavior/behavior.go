@@ -90,6 +90,8 @@ const (
 	FinalAnswers          = Behavior(journal.Format11) // a match that ends first gets the answers of its services
 	SentInfinities        = Behavior(journal.Format11) // replies and messages have infinities instead of null
 	LargePayloads         = Behavior(journal.Format11) // game.Def.LargePayloads applies; a longer command is dropped
+
+	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -120,7 +120,7 @@ func DynamicReadSave(ctx context.Context, n *Node, player, name string, t reflec
 
 // UpdateSave is like [Node.UpdateSave], but for a JSON save, which it loads like [ReadSave]. If the save does not
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
-// save, the members that T lacks are kept.
+// save, or T lacks a field of the game's structs.PlayerSave, the members that T lacks are kept.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
 	untyped := func(save any) error { return change(save.(*T)) }
 	return DynamicUpdateSave(ctx, n, player, name, reflect.TypeFor[T](), untyped)

@@ -48,11 +48,16 @@ func (m *match) SaveType() reflect.Type {
 }
 
 // SaveLacks returns the fields of another game's SaveType for which this game's has no place.
-func (m *match) SaveLacks(other reflect.Type) (names []string) {
+func (m *match) SaveLacks(other reflect.Type) []string {
 	if other == nil || m.playerSave == nil {
 		return nil
 	}
-	for _, c := range shapeChanges("", storedShape(other, nil), m.playerSave.argument) {
+	return lackedFields(m.playerSave.argument, other)
+}
+
+// lackedFields returns the stored fields of another type for which t has no place.
+func lackedFields(t, other reflect.Type) (names []string) {
+	for _, c := range shapeChanges("", storedShape(other, nil), t) {
 		if c.Kind == inspect.FieldRemoved {
 			names = append(names, c.Name[strings.LastIndexByte(c.Name, '.')+1:])
 		}

@@ -23,10 +23,10 @@ func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode fun
 		return encode, nil
 	}
 	data, defaults := adapt(t, stored), newOf(t)
-	switch by {
-	case earlierVersion:
+	if by == earlierVersion {
 		err = checkArrays(t, stored)
-	case laterVersion:
+	}
+	if by == laterVersion || slices.ContainsFunc(games, func(def game.Def) bool { return savesMore(def, t) }) {
 		later = data
 	}
 	if err := cmp.Or(err, checkConverter(t), loadSave(data, save)); err != nil {
@@ -36,6 +36,16 @@ func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode fun
 		by.fill(reflect.ValueOf(save).Elem(), reflect.ValueOf(defaults).Elem(), data)
 	}
 	return encode, nil
+}
+
+// savesMore reports whether the PlayerSave of a game has a field that a type lacks.
+func savesMore(def game.Def, t reflect.Type) bool {
+	if def.Unstarted == nil { // a game on rows
+		return false
+	}
+	m, _ := def.Unstarted(game.Setup{})
+	x, ok := Inspect(m)
+	return ok && x.SaveType() != nil && x.SaveType() != t && len(lackedFields(t, x.SaveType())) > 0
 }
 
 // defaultSave decodes a new player's save into a pointer, and reports whether the game has made one.

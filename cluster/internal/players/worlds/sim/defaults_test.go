@@ -62,7 +62,12 @@ func TestSimASaveGetsItsDefaultsOnce(t *testing.T) {
 		earn()
 		deploy(v2)
 		want(purse{8, 50})
-		earn() // its type drops the energy
+		earn() // its type lacks the energy
+		want(purse{9, 50})
+		leaveOut := func([]byte) ([]byte, error) { return []byte(`{"Coins":9}`), nil }
+		if err := w.Alive()[0].Node.UpdateSave(ctx, "ga", "realm", leaveOut); err != nil {
+			t.Fatal(err)
+		}
 		want(purse{9, 0})
 	})
 }

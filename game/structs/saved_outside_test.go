@@ -1,0 +1,35 @@
+package structs_test
+
+import (
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+func TestOpenSaveWithASmallerTypeKeepsTheRest(t *testing.T) {
+	type hero struct{ Gold, Pets int }
+	type town struct {
+		Open bool `show:"all"`
+		Hero hero
+	}
+	games := []game.Def{structs.Rules[town]{
+		Def:      game.Def{Name: "town", Version: 1, Saves: true},
+		Handlers: []structs.Handler[town]{structs.PlayerSave(func(m *town, _ uint32) *hero { return &m.Hero })},
+	}.Game()}
+	for _, c := range []struct {
+		save any
+		want string
+	}{
+		{new(struct{ Gold int }), `{"Gold":1,"Pets":2,"Removed":3}`},
+		{new(hero), `{"Gold":1,"Pets":2}`},
+	} {
+		encode, err := structs.OpenSave(games, []byte(`{"Gold":1,"Pets":2,"Removed":3}`), -1, c.save)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := encode(); string(got) != c.want {
+			t.Errorf("%T: %s, %v; want %s", c.save, got, err, c.want)
+		}
+	}
+}

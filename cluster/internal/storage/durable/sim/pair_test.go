@@ -110,6 +110,7 @@ func TestSimTwoNodesCrashInTurn(t *testing.T) {
 			}
 			wantAllToPlay(w)
 			awaitPairs(w)
+			time.Sleep(5 * time.Second) // the lobby recovers slowly if the new node has not seen both voters exit
 		}
 	})
 }

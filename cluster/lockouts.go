@@ -52,6 +52,7 @@ func (n *Node) troubles() map[string]uint64 {
 	all["replay losses"] = n.replays.Losses()
 	for game, s := range n.stats {
 		all["panics of "+game], all["failures of "+game] = s.Panics.Load(), s.Failed.Load()
+		all["failed steps of "+game] = s.FailedSteps.Load()
 		for kind, p := range noticeProblems {
 			all[p.what+game] = s.Notices[kind].Load()
 		}
@@ -81,6 +82,10 @@ func (n *Node) lockoutProblems(add func(kind, format string, args ...any)) {
 		}
 		if count := recent("panics of " + game); count > 0 {
 			add("game", "panics of game %s that were survived in the last %d minutes: %d (the log says where)",
+				game, minutes, count)
+		}
+		if count := recent("failed steps of " + game); count > 0 {
+			add("game", "steps of game %s that failed and were undone in the last %d minutes: %d (the log says where)",
 				game, minutes, count)
 		}
 		if count := recent("failures of " + game); count > 0 {

@@ -209,6 +209,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mCommands, &s.Commands, game)
 	p.count(mLostMsgs, &s.Messages, game)
 	p.count(mGameErrs, &s.Panics, game, "panic")
+	p.count(mGameErrs, &s.FailedSteps, game, "step_failed")
 	p.count(mGameErrs, &s.Failed, game, "match_failed")
 	p.count(mGameErrs, &s.RecordLost, game, "recording_lost")
 	p.count(mGameErrs, &s.Notices[loop.NoticeWaits], game, "event_waits")

@@ -127,7 +127,6 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 		}
 	}()
 	err := verify(def, o, in)
-	in.add(in.refusals.findings())
 	if compare != nil && in.played != nil {
 		in.add(compare(in.played))
 	}

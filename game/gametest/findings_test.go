@@ -1,7 +1,6 @@
 package gametest_test
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -116,61 +115,8 @@ func dealing(to func(player uint32) game.Channel, card int32) game.Def {
 	})
 }
 
-type till struct {
-	Gold     int32 `show:"all"`
-	Attempts int32
-	Reopens  game.Time
-	Orders   map[uint32]int32
-}
-
-var errSoldOut = errors.New("sold out")
-
-func (m *till) pay(*structs.Tick, uint32, struct{}) error {
-	m.Gold--
-	return errSoldOut
-}
-
-//overtime:ignore refusal wrong guesses count
-func (m *till) guess(*structs.Tick, uint32, struct{}) error {
-	m.Attempts++
-	return errSoldOut
-}
-
-func (m *till) browse(*structs.Tick, uint32, struct{}) error {
-	m.Orders = map[uint32]int32{}
-	return errSoldOut
-}
-
-func chargeSave(_ *till, t *structs.Tick, player uint32, _ struct{}) error {
-	return errors.Join(structs.SetSaved(t, player, struct{ Debt uint32 }{5}), errSoldOut)
-}
-
-func (m *till) throttle(t *structs.Tick, player uint32, _ struct{}) error {
-	if m.Orders == nil {
-		m.Orders = map[uint32]int32{}
-	}
-	m.Orders[player] = int32(t.N) + 10
-	m.Reopens = t.Now() + 500
-	return errSoldOut
-}
-
-func (m *till) preorder(t *structs.Tick, _ uint32, _ struct{}) error {
-	t.After(1, Sprout{})
-	return errSoldOut
-}
-
-type cashier struct{}
-
-func (cashier) overcharge(m *till, _ *structs.Tick, _ uint32, _ struct{}) error {
-	m.Gold--
-	return errSoldOut
-}
-
-func selling(handler func(*till, *structs.Tick, uint32, struct{}) error) game.Def {
-	return ruled(structs.Rules[till]{
-		Def: game.Def{Saves: true, Clock: true}, Commands: []structs.Handler[till]{structs.Command("buy", handler)},
-		Handlers: []structs.Handler[till]{structs.Timer(func(*till, *structs.Tick, Sprout) {})},
-	})
+type rounded struct {
+	Level float32 `show:"scale=10"` //overtime:ignore rounding it is meant to stand still
 }
 
 type gauge struct {
@@ -265,15 +211,9 @@ func TestFindings(t *testing.T) {
 		"conversion": {ruled(structs.Rules[bank]{Def: game.Def{Saves: true}, Handlers: []structs.Handler[bank]{
 			structs.PlayerSave(func(m *bank, _ uint32) *pouch { return &m.Pouch }),
 		}}), []string{"conversion", "ConvertOldSave"}},
-		"refusal":           {selling((*till).pay), []string{"refusal", ") pay("}},
-		"refusal and save":  {selling(chargeSave), []string{"refusal", "func chargeSave"}},
-		"method value":      {selling(cashier{}.overcharge), []string{"refusal", ") overcharge("}},
-		"rate limit":        {selling((*till).throttle), nil},
-		"refusal and timer": {selling((*till).preorder), []string{"refusal", ") preorder("}},
-		"silenced":          {selling((*till).guess), nil},
-		"empty map":         {selling((*till).browse), nil},
-		"slow rise":         {gauging(func(x, _ float32) float32 { return x + 0.04 }), []string{"rounding", "Level"}},
-		"very slow fall":    {gauging(func(x, _ float32) float32 { return x - 0.0001 }), []string{"rounding", "Level"}},
+		"silenced":       {ruled(structs.Rules[rounded]{Step: func(m *rounded, _ *structs.Tick) { m.Level += 0.04 }}), nil},
+		"slow rise":      {gauging(func(x, _ float32) float32 { return x + 0.04 }), []string{"rounding", "Level"}},
+		"very slow fall": {gauging(func(x, _ float32) float32 { return x - 0.0001 }), []string{"rounding", "Level"}},
 		"rise to a limit": {gauging(func(x, _ float32) float32 { return min(x+0.04, 51) }),
 			[]string{"rounding", "Level"}},
 		"constant":    {gauging(func(_, _ float32) float32 { return 1.0 / 3 }), nil},

@@ -26,7 +26,6 @@ type inspection struct {
 	largeMap string // the first field that is too large for a map
 	entries  int    // of that map
 
-	refusals refusals   // of all runs
 	observer *observer  // of the present run
 	outputs  [][]output // of each of its ticks
 	diverged bool       // a replay has had other outputs
@@ -85,7 +84,7 @@ func (in *inspection) beginRun(s *Sim) (step func()) {
 	if in == nil {
 		return s.Step
 	}
-	in.observer, in.outputs = &observer{sim: s, refusals: &in.refusals, succeeded: in.succeeded}, nil
+	in.observer, in.outputs = &observer{sim: s, succeeded: in.succeeded}, nil
 	return func() {
 		in.observer.step()
 		if s.Def.Exact {

@@ -17,7 +17,6 @@ type observer struct {
 	found    []finding.Finding
 	rounding rounding
 	shots    shots
-	refusals *refusals
 
 	succeeded map[string]bool // by the name of a command
 }
@@ -57,12 +56,6 @@ func (w *observer) BeforeRounding() bool {
 	w.rounding.measure(w.match)
 	return !w.rounding.off
 }
-
-// BeforeRequest implements inspect.Observer.
-func (w *observer) BeforeRequest(player uint32) { w.refusals.before(w.sim, player) }
-
-// Refused implements inspect.Observer.
-func (w *observer) Refused(r inspect.Refusal) { w.refusals.refused(w.sim, r, w.match.HasLiveSaves()) }
 
 // Succeeded implements inspect.Observer.
 func (w *observer) Succeeded(command string) { w.succeeded[command] = true }

@@ -141,7 +141,7 @@ func runFurther(def game.Def, setup game.Setup, o Options) *rounding {
 // play measures one more match.
 func (r *rounding) play(def game.Def, setup game.Setup, o Options, ticks int) {
 	clear(r.last)
-	w := &observer{rounding: *r, refusals: &refusals{}}
+	w := &observer{rounding: *r}
 	playUnusual(def, setup, o, func(s *Sim, d *driver) {
 		w.sim = s
 		for range ticks {

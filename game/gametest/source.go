@@ -30,5 +30,8 @@ type checkedSource struct{ *sourcecheck.Source }
 
 func (s checkedSource) check(def game.Def, state finding.Symbol) (found, unfollowed []finding.Finding, err error) {
 	r, err := s.Check(sourcecheck.Game{Name: def.Name, State: state, Exact: def.Exact, OnStructs: def.TypeInfo != ""})
+	for _, at := range s.Silencing(finding.RuleRefusal) {
+		r.Findings = append(r.Findings, finding.ReliesOnRefusal(at.Filename, at.Line))
+	}
 	return r.Findings, r.Unfollowed, err
 }

@@ -158,6 +158,7 @@ const (
 
 	// EventDecline stands where EventSkip does: Data lists the events whose handlers do not run, for the reason in
 	// Number. Player is the one to tell, or 0.
+	// From Format12 on, one reason has refusals in Data, each of which stands for a handler that is undone.
 	EventDecline
 	EventRedeliver // likewise: the events that wait in the game's state are tried again
 	EventCaughtUp  // Player has connected for the first time since the match was restored

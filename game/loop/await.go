@@ -38,10 +38,10 @@ func (p *planner) mayAwaitWithin(s *seatOf, buyers pending.Buyers) bool {
 	return p.hasCommand(s) || buyers.Awaits(s.number)
 }
 
-// hasCommand reports whether the record has a command of a player.
+// hasCommand reports whether the record has a command of a player, or its tick runs one that has waited.
 func (p *planner) hasCommand(s *seatOf) bool {
 	known := p.core.find(s.number)
-	return known != nil && known.command != s.command
+	return known != nil && (known.command != s.command || p.hasPostponed(s))
 }
 
 // giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call, or their last

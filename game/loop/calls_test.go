@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -464,8 +465,8 @@ func TestLogPrintsOnceWithMatchAndTick(t *testing.T) {
 		if strings.Count(out.String(), "msg=hello") != 1 || !strings.Contains(out.String(), want) {
 			t.Errorf("want %q once in\n%s", want, &out)
 		}
-		tell(t, m, l, "log "+strings.Repeat("x", 3*maxLogRate))
-		if n := strings.Count(out.String(), "msg=hello"); n != 1+maxLogRate ||
+		tell(t, m, l, "log "+strings.Repeat("x", 3*cause.MaxLogRate))
+		if n := strings.Count(out.String(), "msg=hello"); n != 1+cause.MaxLogRate ||
 			!strings.Contains(out.String(), "dropped") {
 			t.Errorf("%d lines", n)
 		}

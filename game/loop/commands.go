@@ -183,6 +183,8 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 		return false
 	case p.waste.holds(s.id, taken):
 		return false
+	case p.hasPostponed(s): // which bounds those
+		return false
 	case held && len(data) > p.core.commandLimit(): // its answer would also acknowledge those that are held
 		return false
 	case held && (room.held <= 0 || room.bytes < len(data)):
@@ -241,7 +243,7 @@ func (p *planner) owesAnswers() bool { return slices.ContainsFunc(p.seats, p.owe
 
 func (p *planner) owesAnswer(s *seatOf) bool {
 	c := p.core
-	return len(s.waiting.data) > 0 ||
+	return len(s.waiting.data) > 0 || p.hasPostponed(s) ||
 		c.phase != Running && len(c.kept) > 0 && s.link != nil && c.awaitingRound(s.number) > 0
 }
 

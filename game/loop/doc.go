@@ -17,8 +17,9 @@
 // # Panics and slow ticks
 //
 // A tick in which the game panics is rolled back, and run again without the events that caused the panic (isolate.go).
-// The record lists those, so standbys and replays skip them too. If no event is the cause, the match ends; a world
-// instead removes its players and stops (failure.go).
+// The record lists those, so standbys and replays skip them too. So it does for handlers that have changed something
+// and then refused (refusals.go). If no event is the cause, the tick runs without the game's Step (steps.go). If that
+// does not help or goes on for long, the match ends; a world instead removes its players and stops (failure.go).
 //
 // Game logic that cannot keep up slows the match down: players see every tick that runs.
 //

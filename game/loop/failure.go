@@ -10,7 +10,7 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// A match fails if a tick panics whatever events it is spared. An ordinary match ends then. A world halts instead: that
+// A match fails if a tick panics whatever it may be spared. An ordinary match ends then. A world halts instead: that
 // tick removes its players, and further ticks run without the game, so that the node stores the state and returns the
 // saves as it always does. The world then leaves with OverFailed. Its state does not say that it has failed, so
 // whoever continues it tries the game again.
@@ -52,14 +52,27 @@ func (m *Match) failureText() string {
 	return "the game logic failed repeatedly"
 }
 
+// describeFailure returns Info.Failure.
+func describeFailure(tick uint32, err error) string {
+	why := fmt.Sprintf("tick %d: %v", tick, err)
+	if _, panicked := errors.AsType[*panicError](err); panicked {
+		why += " at " + placeOf(err)
+	}
+	return game.CutText(why, maxFailure)
+}
+
+// placeOf returns where in the game's code an error has come from, or "".
+func placeOf(err error) string {
+	if p, ok := errors.AsType[*panicError](err); ok {
+		return p.where()
+	}
+	return ""
+}
+
 // fail follows a search that has found no event to blame for an error. It reports whether the match has halted.
 func (m *Match) fail(s *search, err error) bool {
 	m.cfg.Stats.Failed.Add(1)
-	why := fmt.Sprintf("tick %d: %v", s.rec.Tick, err)
-	if p, ok := errors.AsType[*panicError](err); ok {
-		why += " at " + p.where()
-	}
-	m.failure = failure{why: game.CutText(why, maxFailure), tick: s.rec.Tick, active: s.rec.Tick}
+	m.failure = failure{why: describeFailure(s.rec.Tick, err), tick: s.rec.Tick, active: s.rec.Tick}
 	m.noScores, m.noBots = true, true
 	log, event, attrs := m.cfg.Log, errorEvent(err), m.errorAttrs(s.rec.Tick, err)
 	switch {

@@ -28,7 +28,7 @@ func TestFailedWorldReturnsTheSaves(t *testing.T) {
 			ok(t, f.Resolve(1, []byte(`"X"`), nil))
 			offered, newcomer := f.offer("k2", "gold"), &link{name: "newcomer"}
 			ok(t, f.Attach(newcomer, f.who("newcomer")))
-			f.broken.Store(true)
+			f.breakForGood()
 			f.unloaded.Store(inLoaded)
 			wait(2)
 			late := &link{name: "late"}
@@ -64,6 +64,12 @@ func TestFailedWorldReturnsTheSaves(t *testing.T) {
 	}
 }
 
+// breakForGood has every Step fail as if that had gone on for 10 s, so that the next tick stops the world.
+func (f *farmRig) breakForGood() {
+	f.broken.Store(true)
+	ok(f.t, f.Look(func(uint32, game.Match) { f.faults.steps.inARow = ticks(maxStepless, f.cfg.Hz) }))
+}
+
 // fix continues a world that has failed with a game that does not.
 func (f *farmRig) fix() *farmRig {
 	wait(2)
@@ -96,7 +102,11 @@ func TestLeavesThatPanicInAFailedWorldWaitForTheFix(t *testing.T) {
 		f.enter("a")
 		f.enter("fragile")
 		f.broken.Store(true)
-		wait(2)
+		wait(10*30 - 1)
+		if i := f.Info(); len(i.Present) != 2 {
+			t.Errorf("the world has stopped too early: %+v", i)
+		}
+		wait(3)
 		f.wantReturned("a", "left")
 		f.wantReturned("fragile", "joined")
 		fixed := f.fix()
@@ -113,7 +123,7 @@ func TestFailureAmidTransfers(t *testing.T) {
 		ok(t, (<-f.offer("k", "loot", Traveler{ID: "t"})).Err)
 		wait(2)
 		f.arrive("t")
-		f.broken.Store(true)
+		f.breakForGood()
 		resolveStage(t, f.Match, StageFind, nil, game.ErrCallRefused)
 		wait(2)
 		f.wantReturned("t", "")

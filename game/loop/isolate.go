@@ -18,7 +18,8 @@ import (
 )
 
 // This file is what a match does about a tick that fails: search.go finds the events that caused it, the record skips
-// them (skip.go), and the log and the counters say so. If no event did, the match fails (failure.go).
+// them (skip.go), and the log and the counters say so. If no event did, the tick does without its Step
+// (steps.go), or the match fails (failure.go).
 
 // faults is what a match remembers of panics of its game. Owned by the match's goroutine.
 type faults struct {
@@ -30,10 +31,23 @@ type faults struct {
 	limited    time.Time       // when the log last said that the state is at a limit
 	doorLogged time.Time       // and that the door has panicked
 	notices    noticeLog
+	steps      failedSteps
 	truncated  uint32            // the tick in which truncated strings were last counted
 	toldUntil  map[uint32]uint32 // by player, the tick before which they are not told again that an event waits
 
 	unpreventable uint32 // a tick that fails checkSaves whatever it is spared, which is not worth the match
+}
+
+// once reports whether a kind of line has yet to be logged, and notes that it is.
+func (f *faults) once(kind string) bool {
+	if f.logged[kind] {
+		return false
+	}
+	if f.logged == nil {
+		f.logged = map[string]bool{}
+	}
+	f.logged[kind] = true
+	return true
 }
 
 // windowFaults is what has happened in the present faultWindow.
@@ -109,14 +123,14 @@ func (e *panicError) where() string {
 // cannot continue.
 func (m *Match) apply(rec *journal.Record) bool {
 	m.core.TakeState(&m.before)
-	m.lineup = m.core.contest.Lineup()
+	m.beforeWorld, m.lineup = m.core.worldAt, m.core.contest.Lineup()
 	if m.failure.halted {
 		return m.applyHalted(rec)
 	}
 	planned := rec.Events
 	err := m.try(rec)
 	if err == nil {
-		m.noteJoins(rec)
+		m.noteSuccess(rec)
 		return true
 	}
 	if f := &m.faults; f.since == 0 || rec.Tick-f.since >= ticks(faultWindow, m.cfg.Hz) {
@@ -128,10 +142,7 @@ func (m *Match) apply(rec *journal.Record) bool {
 	if !m.canSkip() {
 		return m.applyVoid(s, err)
 	}
-	skips, unexplained := s.isolate(err)
-	if unexplained != nil && s.replied && s.broken == nil {
-		skips, unexplained = s.isolateSilently()
-	}
+	skips, unexplained := s.orSilently(s.isolate(err))
 	if errors.Is(err, errYielded) {
 		err = errUnsaved
 	}
@@ -139,12 +150,16 @@ func (m *Match) apply(rec *journal.Record) bool {
 		m.faults.unpreventable, err = rec.Tick, errUnsaved
 		skips, unexplained = s.attempt(nil)
 	}
+	stepless := unexplained != nil
+	if stepless {
+		skips, unexplained = s.isolateStep(unexplained)
+	}
 	m.faults.runs += s.spent
 	if unexplained != nil {
 		return m.fail(s, unexplained)
 	}
-	m.noteJoins(rec)
-	if m.reportSkips(s, m.reportUnsaved(s, skips)) == 0 && !errors.Is(err, errUnsaved) {
+	m.noteSuccess(rec)
+	if m.reportSkips(s, m.reportUnsaved(s, skips)) == 0 && !stepless && !errors.Is(err, errUnsaved) {
 		m.cfg.Stats.Panics.Add(1)
 		m.faultLog(err, false).Error(errorEvent(err)+", but not when the tick was run again",
 			m.errorAttrs(rec.Tick, err)...)
@@ -166,9 +181,12 @@ func (m *Match) applyVoid(s *search, first error) bool {
 	return true
 }
 
-// noteJoins remembers whether the game has taken the last player who came. The second one in a row that it cannot
-// take locks the match.
-func (m *Match) noteJoins(rec *journal.Record) {
+// noteSuccess remembers whether the game's Step has run, and whether the game has taken the last player who came. The
+// second one in a row that it cannot take locks the match.
+func (m *Match) noteSuccess(rec *journal.Record) {
+	if m.core.causes.Stepped {
+		m.faults.steps.inARow = 0
+	}
 	for i := range rec.Events {
 		if e := &rec.Events[i]; e.Kind == game.EventJoin && !e.Join.Spectator {
 			m.faults.joinFailed = m.core.causes.Skips(cause.ID{Kind: cause.Join, Player: e.Player})
@@ -304,13 +322,9 @@ func (m *Match) report() {
 	}
 	m.reportViewpointPanic()
 	for _, r := range m.core.cur.remarks {
-		if m.faults.logged[r.kind] {
+		if !m.faults.once(r.kind) {
 			continue
 		}
-		if m.faults.logged == nil {
-			m.faults.logged = map[string]bool{}
-		}
-		m.faults.logged[r.kind] = true
 		m.cfg.Log.Warn(r.kind, "match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "what", r.text)
 	}
 }

@@ -1,24 +1,16 @@
 package loop
 
 import (
-	"fmt"
 	"log/slog"
-	"slices"
-)
 
-// maxLogRate is how many lines of game.Tick.Log a match prints per second.
-const maxLogRate = 100
+	"github.com/overtime-server/overtime/game/internal/cause"
+)
 
 // gameLog limits the lines of game.Tick.Log for the owner of a match. It is not match state.
 type gameLog struct {
 	on      bool
 	second  uint32 // of game time
 	printed int    // in that second
-}
-
-type logLine struct {
-	message string
-	args    []any
 }
 
 // Log implements game.Host.
@@ -30,17 +22,11 @@ func (h host) Log(message string, args ...any) {
 	if second := h.c.tick / uint32(h.c.head.Hz); second != l.second {
 		l.second, l.printed = second, 0
 	}
-	if l.printed+len(h.c.cur.logLines) >= maxLogRate {
-		h.c.remark("game log lines dropped", "the maximum is %d per second", maxLogRate)
+	if l.printed+len(h.c.cur.logLines) >= cause.MaxLogRate {
+		h.c.remark("game log lines dropped", "the maximum is %d per second", cause.MaxLogRate)
 		return
 	}
-	args = slices.Clone(args)
-	for i, arg := range args { // the rest of the tick may change what they point to
-		if _, isAttr := arg.(slog.Attr); !isAttr && slog.AnyValue(arg).Kind() == slog.KindAny {
-			args[i] = fmt.Sprintf("%+v", arg)
-		}
-	}
-	h.c.cur.logLines = append(h.c.cur.logLines, logLine{message, args})
+	h.c.cur.logLines = append(h.c.cur.logLines, cause.NewLogLine(message, args))
 }
 
 // PrintLog prints the lines that the game has logged since the last call. Those of a migration are kept for it, and
@@ -48,7 +34,7 @@ func (h host) Log(message string, args ...any) {
 func (c *Core) PrintLog(log *slog.Logger) {
 	for _, line := range c.cur.logLines {
 		attrs := []any{"match", c.head.Match, "game", c.def.Name, "tick", c.tick}
-		log.Info(line.message, append(attrs, line.args...)...)
+		log.Info(line.Message, append(attrs, line.Args...)...)
 	}
 	c.log.printed += len(c.cur.logLines)
 	c.cur.logLines = nil

@@ -20,6 +20,9 @@ func (m Manual) Step() (failure string) {
 	return m.failure.why
 }
 
+// FailedStep returns why the first Step has failed that the match has gone on without, or "".
+func (m Manual) FailedStep() string { return m.faults.steps.first }
+
 type noSink struct{}
 
 func (noSink) Joined(Link, Seat)            {}

@@ -174,9 +174,9 @@ func (c *Core) roomToKeep() (events, bytes int) {
 // holds reports whether commands wait for the end of a pause, or for the next round.
 func (c *Core) holds() bool { return c.paused || !c.live() }
 
-// awaitingRound returns how many commands of a player wait for the next round.
+// awaitingRound returns how many commands of a player wait for the next round, or for the next tick.
 func (c *Core) awaitingRound(player uint32) (n uint32) {
-	if c.live() {
+	if c.live() && c.paused {
 		return 0
 	}
 	for _, k := range c.kept {

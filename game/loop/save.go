@@ -126,10 +126,10 @@ var (
 )
 
 // Load replaces the state by one that Save returned.
-func (c *Core) Load(b []byte) error { return c.load(b, nil) }
+func (c *Core) Load(b []byte) error { return c.load(b, nil, false) }
 
-// load is Load for the bytes and pieces of a rope.
-func (c *Core) load(b []byte, pieces []rope.Piece) error {
+// load is Load for the bytes and pieces of a rope. Only a state of this very core, which is own, has pieces.
+func (c *Core) load(b []byte, pieces []rope.Piece, own bool) error {
 	r := codec.NewReader(b)
 	format, layout := c.head.Format, c.layout()
 	if c.head.LargeSaves && !c.saveTable.Load(&r) {
@@ -202,7 +202,7 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
 		c.saves.RemarkSaves(c.savesTick(), c.savedBy, c.def.Version)
 	}
-	if err := c.loadWorld(r.Rest(), pieces); err != nil {
+	if err := c.loadWorld(r.Rest(), pieces, own); err != nil {
 		return err
 	}
 	c.stopped, c.fresh, c.paused, c.rand, c.savedFor = stopped, fresh, paused, rnd, 0
@@ -216,8 +216,8 @@ func (c *Core) load(b []byte, pieces []rope.Piece) error {
 }
 
 // loadWorld replaces the game's match.
-func (c *Core) loadWorld(b []byte, pieces []rope.Piece) error {
-	if len(pieces) == 0 {
+func (c *Core) loadWorld(b []byte, pieces []rope.Piece, own bool) error {
+	if !own {
 		if err := c.begin(c.round, nil); err != nil {
 			return err
 		}

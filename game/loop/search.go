@@ -30,6 +30,7 @@ type search struct {
 	spent    int               // runs
 	runaways int               // those of them that were stopped, and have named no event
 	untested map[cause.ID]bool // events that are skipped only because the runs were used up
+	spared   []cause.ID        // decisions that every run has besides its skips
 	applied  []cause.ID        // that the last run has skipped, if it has succeeded
 
 	canWait map[cause.ID]bool            // events that the game keeps if they are declined
@@ -157,9 +158,19 @@ func (s *search) chargeRunaways(group, skips []cause.ID) {
 	}
 }
 
-// isolateSilently is isolate without the replies to dropped commands, for which the state may have no room.
-func (s *search) isolateSilently() (skips []cause.ID, err error) {
-	s.mayReply, s.applied = false, nil
+// orSilently takes the results of an isolate. After an error, it tries without the replies to dropped commands, for
+// which the state may have no room.
+func (s *search) orSilently(skips []cause.ID, err error) ([]cause.ID, error) {
+	if err == nil || !s.replied || s.broken != nil {
+		return skips, err
+	}
+	s.mayReply, s.replied = false, false
+	return s.isolateAnew()
+}
+
+// isolateAnew is isolate from the beginning, after a change of what its runs do.
+func (s *search) isolateAnew() (skips []cause.ID, err error) {
+	s.applied = nil
 	s.runs = max(s.runs, minRuns)
 	if _, err := s.run(nil, false); err != nil {
 		return s.isolate(err)
@@ -241,7 +252,7 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	}
 	s.runs, s.spent = s.runs-1, s.spent+1
 	m.size = s.size
-	s.rec.Events = append(m.core.skipEvents(s.withReasons(skips), m.faults.joinFailed), s.events...)
+	s.rec.Events = append(m.core.skipEvents(append(s.withReasons(skips), s.spared...), m.faults.joinFailed), s.events...)
 	var first *panicError
 	var site [16]uintptr
 	if tracker.Trace = true; many {
@@ -253,7 +264,7 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 			if runtime.Callers(0, at[:]); first == nil {
 				first, site = &panicError{what: what, stack: debug.Stack()}, at
 			}
-			if at == site || s.runs < 0 {
+			if (at == site || s.runs < 0) && !slices.Contains(culprits, id) { // refusals may repeat the run
 				culprits = append(culprits, id)
 			}
 		}

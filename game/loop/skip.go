@@ -68,10 +68,13 @@ func (c *Core) handEvents() {
 			c.cur.removed = append(c.cur.removed, removal{Player: number, Kicked: true, Why: notAdmittedText})
 		}
 	}
+	var postponed []game.Event
 	handed := c.cur.events[:0]
 	for i, e := range c.cur.events {
 		switch id := cause.OfEvent(&e, i); {
 		case slices.Contains(unjoined, e.Player):
+		case id.Kind == cause.Command && c.causes.DeclinesAny() && c.causes.Declined(id) == cause.Postponed:
+			postponed = append(postponed, e)
 		case c.causes.Skips(id) && c.causes.Halted(): // the leave waits for the fix that the world needs anyway
 			c.late = append(c.late, e)
 		case c.causes.Skips(id):
@@ -82,6 +85,7 @@ func (c *Core) handEvents() {
 		}
 	}
 	c.cur.events = handed
+	postponeCommands(c, postponed)
 }
 
 // keepOut keeps quickplay from sending a player, or with cause.Lock anybody, to a match that cannot take them. A world

@@ -70,11 +70,11 @@ func (f *farmRig) def() game.Def {
 	return structs.Rules[farm]{
 		Def: game.Def{Name: "farm", Version: 1, Exact: true, Saves: true, Seats: 8},
 		Start: func(m *farm, _ game.Setup) error {
-			f.loads.Add(1)
 			m.Names = map[uint32]string{}
 			return nil
 		},
 		Loaded: func(*farm) {
+			f.loads.Add(1)
 			if f.unloaded.Load() {
 				panic("cannot update")
 			}

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -65,7 +66,7 @@ func (c *Core) idleTicks() uint32 {
 	if !c.visited() && c.phase == Waiting && !c.head.World {
 		return c.head.SeatHold // see awaitsFirstPlayer
 	}
-	if !kept { // it is about to stop as empty
+	if !kept || !c.holds() && slices.ContainsFunc(c.kept, isCommand) { // it is about to stop as empty, or to go on
 		return 0
 	}
 	if w, ok := hosting.Find[game.Sleeper](c.world); ok {

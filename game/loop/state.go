@@ -101,10 +101,10 @@ func (c *Core) TakeSaved(spare []byte) []byte {
 	return s.Bytes()
 }
 
-// restore is Load for a state of this core.
+// restore is Load for a state of this core. It spares a game on structs its Start.
 func (c *Core) restore(s *State) error {
-	if len(s.rope.Pieces) > 0 {
-		if err := c.load(s.rope.Bytes, s.rope.Pieces); err != errNeedsBytes {
+	if _, ok := c.world.(rope.Saver); ok {
+		if err := c.load(s.rope.Bytes, s.rope.Pieces, true); err != errNeedsBytes {
 			return err
 		}
 	}

@@ -17,6 +17,8 @@ type Stats struct {
 	Failed   atomic.Uint64 // matches ended, and worlds stopped, because their game logic failed
 	Unjoined atomic.Uint64 // players who were not admitted, because their join panicked or could not be saved
 
+	FailedSteps atomic.Uint64 // Steps that were undone
+
 	Notices noticeCounts // by the Kind of a Notice
 
 	Senderless atomic.Uint64 // results of Core.Senderless

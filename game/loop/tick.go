@@ -49,7 +49,7 @@ type tickState struct {
 	backlog int // at least totalBacklog; negative until a message needs it
 
 	// For the log.
-	logLines []logLine
+	logLines []cause.LogLine
 	remarks  []remark
 	stranded []cause.Detail // transfers that the game has got without all of their players
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/structs"
 )
@@ -120,8 +121,11 @@ func TestHandlerDecidesAfterAnErrorOfSetSaved(t *testing.T) {
 		for words, grants := range map[string]int{"set": 0, "overpay": 0, "overpay mail": 1, "overfill send": 1} {
 			inVault(t, handler+" "+words, func(t *testing.T, v *vaultRig) {
 				v.play(handler, words)
-				runs := v.runs()
-				if i := v.Info(); runs != 1 || len(i.Pending.Calls) != grants || i.Waiting > 0 || !v.links[0].holds() {
+				runs, done := v.runs(), 1
+				if handler == "failure" && behavior.UndoneRefusals.In(v.Header().Format) {
+					done = 0
+				}
+				if i := v.Info(); int(runs) != done || len(i.Pending.Calls) != done*grants || i.Waiting > 0 || !v.links[0].holds() {
 					t.Errorf("%d runs, %+v", runs, i)
 				}
 			})

@@ -65,6 +65,7 @@ func lineOf(name string) string {
 // table is a match with two players, as a server runs it.
 type table struct {
 	loop.Manual
+	core     *loop.Core
 	t        *testing.T
 	log      logBuffer
 	commands map[string]uint32 // by player
@@ -79,6 +80,7 @@ func newTableOf(t *testing.T, def game.Def, governor *loop.Governor, ids ...stri
 	core, err := loop.NewCore(def, journal.Header{Match: "m", Epoch: 1, Game: def.Name, Version: 1, Hz: 30, Every: 1,
 		Seats: 4, SeatHold: 1000, Format: journal.Latest()})
 	check(t, err)
+	x.core = core
 	cfg := loop.Config{ID: "m", Epoch: 2, Game: def, Log: x.log.logger(), Governor: governor}
 	x.Manual, err = loop.ContinueManually(cfg, core)
 	check(t, err)

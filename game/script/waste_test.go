@@ -98,12 +98,13 @@ func TestStepThatLoopsByItselfEndsItsMatch(t *testing.T) {
 	p := startWasteful(t)
 	x := newTable(t, p.Game())
 	x.send("doom")
-	x.step()
-	x.step()
+	for range 4 { // of which two do without their step
+		x.step()
+	}
 	if failure := x.Step(); !strings.Contains(failure, "the handler step does not return") {
 		t.Errorf("failure: %q", failure)
 	}
-	if n := p.engines.Stats.Runaways.Load(); n > 3 {
+	if n := p.engines.Stats.Runaways.Load(); n > 3*3 {
 		t.Errorf("the loop has run %d times", n)
 	}
 }

@@ -127,7 +127,8 @@ func (*Tick) readSave(uint32, any) error       { return nil }
 func (*Tick) writeSave(uint32, any, any) error { return nil }
 func (*match) saveBytes(uint32, []byte)        {}
 func (*match) findLiveSaves()                  {}
-func (*match) endHandler()                     {}
+func (*match) abandoned() bool                 { return false }
+func (m *match) runStep()                      { m.rules.Step(m.state, &m.tick) }
 func (*match) unjoined(*game.Tick) []uint32    { return nil }
 func (*match) endStep()                        {}
 func (*match) followHost(*game.Tick)           {}

@@ -100,7 +100,7 @@ func TestCommands(t *testing.T) {
 		{1, `buy#e {"count":1`, `Own(1) {"id":"e","error":"malformed command: not valid JSON"};`},
 		{1, `buy#f {"count":1}}`, `Own(1) {"id":"f","error":"malformed command: not valid JSON"};`},
 		{1, "s\x00ll#g {}", `Own(1) {"id":"g","error":"unknown command: s\u0000ll"};`},
-		{1, `dump#h`, `Own(1) {"id":"h","error":"the command was applied, but its reply has more than 16384 bytes"};`},
+		{1, `dump#h`, `Own(1) {"id":"h","error":"the command is undone, because its reply has more than 16384 bytes"};`},
 		{spectator, `buy#i {"count":1}`, `Own(2) {"id":"i","error":"spectators cannot send buy"};`},
 		{spectator, `wave#j`, `Own(2) {"id":"j","value":null};`},
 		{1, `buy {"count":2,"itemID":"x"}`, `All {"type":"soldOut","value":{"by":1}};`},

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
 
@@ -235,18 +236,31 @@ func (m *match) invoke(in *game.Invocation) {
 	if h == nil {
 		return
 	}
-	m.beforeRequest(0)
-	reply, err := h.run(m.state, &m.tick, 0, in.Argument)
-	m.afterRequest(h, err)
-	if e, ok := err.(malformed); ok {
-		err = fmt.Errorf("malformed argument: %w", e.cause)
+	in.Err = m.request(0, func() (err error) {
+		in.Reply, err = m.runMethod(h, in.Argument)
+		return err
+	})
+	if e, ok := in.Err.(malformed); ok {
+		in.Err = fmt.Errorf("malformed argument: %w", e.cause)
 	}
-	if in.Err = err; err != nil {
-		return
+}
+
+// runMethod returns the reply of a method as JSON.
+func (m *match) runMethod(h *callback, argument []byte) ([]byte, error) {
+	reply, err := h.run(m.state, &m.tick, 0, argument)
+	if err != nil {
+		return nil, err
 	}
-	if in.Reply, err = json.Marshal(reply); err != nil {
-		in.Err = errors.New("the method has run, but its reply cannot be encoded as JSON")
+	data, err := json.Marshal(reply)
+	switch undone := m.has(behavior.UndoneRefusals); {
+	case err != nil && !undone:
+		return nil, errors.New("the method has run, but its reply cannot be encoded as JSON")
+	case err != nil:
+		return nil, errors.New("the method is undone, because its reply cannot be encoded as JSON")
+	case len(data) > game.MaxCallData && undone:
+		return nil, fmt.Errorf("the method is undone, because its reply has more than %d bytes", game.MaxCallData)
 	}
+	return data, nil
 }
 
 // runHandlers runs the handlers that are due in this tick.
@@ -271,6 +285,9 @@ func (m *match) runHandlers(t *game.Tick) {
 		if why := m.run(m.causes.At(cause.Invocations, i), cause.Detail{}, func() { m.invoke(in) }); why != 0 {
 			m.declineInvocation(in, why)
 		}
+	}
+	if !m.endRequests() {
+		return
 	}
 	t.Answers = withoutDeclined(m.causes, cause.Answers, t.Answers)
 	t.Transferred = withoutDeclined(m.causes, cause.Transferred, t.Transferred)

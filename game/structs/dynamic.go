@@ -231,7 +231,7 @@ func (h scripted) input() inputCallback {
 }
 
 func (h scripted) command() callback {
-	c := callback{trigger: onCommand, name: h.Name, argument: h.Argument, reply: h.Reply, declared: h.Handler}
+	c := callback{trigger: onCommand, name: h.Name, argument: h.Argument, reply: h.Reply}
 	c.spectators, c.duringPause = h.Spectators, h.DuringPause
 	c.choose = h.Choose
 	c.run = func(s unsafe.Pointer, _ *Tick, player uint32, data []byte) (any, error) {
@@ -281,7 +281,7 @@ func (h scripted) other() callback {
 	case dynamic.Arrival:
 		return callback{trigger: onArrival, name: h.Name, argument: h.Argument, transfer: h.transfer}
 	case dynamic.Receive:
-		return callback{trigger: onGrant, name: h.Name, argument: h.Argument, run: h.runStored, declared: h.Handler}
+		return callback{trigger: onGrant, name: h.Name, argument: h.Argument, run: h.runStored}
 	case dynamic.GrantOutcome:
 		return callback{trigger: onGrantOutcome, name: h.Name, argument: h.Argument, answer: h.grantOutcome}
 	case dynamic.Answer:

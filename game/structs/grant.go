@@ -46,9 +46,9 @@ func (g Grant[T]) Send(t *Tick, playerID string, value T) {
 // Receive declares that the game accepts grants of the kind g. The handler puts the value into the player's save, which
 // then has that effect exactly once. It runs as soon as the player has a seat, after Rules.Join.
 //
-// If the handler returns an error, as for a full bag, its changes to the save are undone and the grant is delivered
-// again later. Other changes to the state are not undone. A grant also waits while it does not fit T, has fields of a
-// later version, or would leave a save that cannot be written.
+// If the handler returns an error, as for a full bag, all that it has done is undone and the grant is delivered
+// again later. A grant also waits while it does not fit T, has fields of a later version, or would leave a save that
+// cannot be written.
 func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, value T) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -61,7 +61,7 @@ func Receive[S, T any](g Grant[T], handler func(s *S, t *Tick, player uint32, va
 		return nil, handler((*S)(s), t, player, value)
 	}
 	return Handler[S]{callback: callback{
-		trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run, declared: handler,
+		trigger: onGrant, name: g.Name, argument: reflect.TypeFor[T](), run: run,
 	}}
 }
 

@@ -83,22 +83,30 @@ func (m *match) receive(in *game.Invocation, g game.Grant, player uint32) {
 	}
 	before := m.tick.Tick.Saved(player)
 	m.saves.failed, m.subject = nil, player
-	m.beforeRequest(player)
-	_, refusal := h.run(m.state, &m.tick, player, g.Data)
-	err := refusal
-	if err == nil {
-		err = cmp.Or(m.saves.failed, m.writeLiveSave(player))
-		if f, ok := faultOf(player, err); ok { // so that its other changes are undone too
-			f.Event, f.Grant = m.running, true
-			m.fault(f)
+	var unsaved error
+	err := m.request(0, func() error {
+		if _, refusal := h.run(m.state, &m.tick, player, g.Data); refusal != nil {
+			return refusal
 		}
+		err := cmp.Or(m.saves.failed, m.writeLiveSave(player))
+		f, ok := faultOf(player, err)
+		if !ok {
+			return err
+		}
+		f.Event, f.Grant = m.running, true
+		m.fault(f) // which undoes its changes too, and tells the player
+		unsaved = err
+		return nil
+	})
+	if m.abandoned() {
+		return
 	}
+	err = cmp.Or(err, unsaved)
 	if in.Err = err; err == nil {
 		in.Reply = []byte{}
 		return
 	}
 	m.tick.Save(player, before)
-	m.afterRequest(h, refusal)
 }
 
 // RandomGrant returns the data of a grant that the game accepts, with random values, or nil. Package gametest sends

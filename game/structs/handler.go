@@ -21,7 +21,6 @@ type callback struct {
 	name        string
 	argument    reflect.Type
 	reply       reflect.Type                    // nil: there is none
-	declared    any                             // the game's function, if it can refuse its event
 	choose      func([]byte, *game.Rand) []byte // see dynamic.Chooser
 	spectators  bool
 	duringPause bool
@@ -57,9 +56,9 @@ const (
 // has only letters, digits and underscores. Commands are applied exactly once and in order, even across a failover.
 // They are not predicted.
 //
-// If the handler returns an error, its text is sent to the player, truncated to 512 bytes. Changes to the state are not
-// undone, so validate the argument first. A command with an unknown name, or an argument that does not decode into A,
-// is refused without calling a handler. [game.Def.CommandLimit] limits the name and the JSON argument together.
+// If the handler returns an error, its text is sent to the player, truncated to 512 bytes. All that it has done is
+// undone, apart from its log lines. A command with an unknown name, or an argument that does not decode into A, is
+// refused without calling a handler. [game.Def.CommandLimit] limits the name and the JSON argument together.
 func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, argument A) error) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -67,12 +66,12 @@ func Command[S, A any](name string, handler func(s *S, t *Tick, player uint32, a
 	h := Request(name, func(s *S, t *Tick, player uint32, argument A) (any, error) {
 		return nil, handler(s, t, player, argument)
 	})
-	h.reply, h.declared = nil, handler
+	h.reply = nil
 	return h
 }
 
 // Request is like [Command], but the handler also returns a reply, which only the sender receives. If the encoded reply
-// exceeds [game.MaxSend], the sender gets an error although the command was applied.
+// exceeds [game.MaxSend], the command is refused, and so undone.
 func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32, argument A) (R, error)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
@@ -86,7 +85,6 @@ func Request[S, A, R any](name string, handler func(s *S, t *Tick, player uint32
 	}
 	return Handler[S]{callback: callback{
 		trigger: onCommand, name: name, argument: reflect.TypeFor[A](), reply: reflect.TypeFor[R](), run: run,
-		declared: handler,
 	}}
 }
 

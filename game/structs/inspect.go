@@ -17,7 +17,6 @@ import (
 // observation is zero on a server.
 type observation struct {
 	observer      inspect.Observer
-	timersBefore  int // the running request
 	roundedFields map[*column]*inspect.Rounded
 }
 
@@ -27,25 +26,9 @@ func (m *match) Observe(o inspect.Observer) { m.observer = o }
 // StateSymbol implements inspect.Match.
 func (m *match) StateSymbol() finding.Symbol { return finding.SymbolOf(m.rules.state, "") }
 
-// HasLiveSaves implements inspect.Match.
-func (m *match) HasLiveSaves() bool { return m.playerSave != nil }
-
-func (m *match) beforeRequest(player uint32) {
+func (m *match) noteSucceeded(command *callback) {
 	if m.observer != nil {
-		m.timersBefore = len(m.deferred.Timers)
-		m.observer.BeforeRequest(player)
-	}
-}
-
-func (m *match) afterRequest(h *callback, err error) {
-	switch {
-	case m.observer == nil:
-	case err != nil:
-		m.observer.Refused(inspect.Refusal{
-			What: h.title(), Handler: h.declared, Err: err, ChangedTimers: len(m.deferred.Timers) != m.timersBefore,
-		})
-	case h.trigger == onCommand:
-		m.observer.Succeeded(h.name)
+		m.observer.Succeeded(command.name)
 	}
 }
 

@@ -22,6 +22,7 @@ type isolation struct {
 	told       []uint32       // see tellUnsaved
 
 	overflows map[uint32]overflow // by player
+	requests  requests
 }
 
 // recorder returns the tracker that records the decisions and notices of the running Step, or nil. It must not be
@@ -37,7 +38,7 @@ func (m *match) recorder() *cause.Tracker {
 func (m *match) amended(a behavior.Amendment) bool { return m.recorder().Amended(a) }
 
 // handleEvents runs Join, Leave and the commands. It reports false if the rest of the tick must not run, because the
-// game has failed.
+// game has failed or the tick is abandoned.
 func (m *match) handleEvents(t *game.Tick) bool {
 	m.isolation = isolation{causes: cause.Of(t), census: m.census, hostFormat: m.hostFormat}
 	if m.causes == nil && m.rules.Def.Saves {
@@ -56,6 +57,9 @@ func (m *match) handleEvents(t *game.Tick) bool {
 			m.subject = e.Player
 			m.event(e)
 		})
+		if m.abandoned() {
+			return false
+		}
 		if why != 0 && e.Kind == game.EventCommand {
 			_, id, _, awaited := splitCommand(e.Data)
 			m.reply(e.Player, string(id), awaited, nil, why)
@@ -72,10 +76,19 @@ func (m *match) handleEvents(t *game.Tick) bool {
 
 // run calls the handler of an event, unless the event is skipped or declined. It returns why it is declined, or 0.
 func (m *match) run(id cause.ID, d cause.Detail, handler func()) cause.Reason {
+	if id.Kind != cause.Command && id.Kind != cause.Method {
+		m.judgeRefusals()
+		m.noteChange()
+	}
+	if m.abandoned() {
+		return 0
+	}
 	m.causes.Run(id, d, func() {
 		m.running = id
 		handler()
-		m.endHandler()
+		if !m.abandoned() {
+			m.endHandler()
+		}
 	})
 	why := m.causes.Declined(id)
 	if why != 0 && id.Kind != cause.Command { // which has a reply
@@ -106,6 +119,21 @@ func (m *match) input(player uint32, in game.Input) {
 		m.subject = player
 		m.rules.Input.apply(m.state, &m.tick, player, in)
 	})
+}
+
+// runStep runs Rules.Step, unless it has failed in this tick. The next one then gets other random numbers.
+func (m *match) runStep() {
+	if id := (cause.ID{Kind: cause.Step}); m.causes.Skips(id) {
+		m.causes.Skipped[id] = cause.Detail{}
+		*m.tick.Rand = *game.NewRand(m.tick.Rand.Uint64()) // Reseed does nothing in a match without a key
+		m.tick.Host.Reseed()
+		return
+	}
+	m.rules.Step(m.state, &m.tick)
+	m.endHandler()
+	if m.causes != nil {
+		m.causes.Stepped = true
+	}
 }
 
 // During implements dynamic.Host.

@@ -198,6 +198,9 @@ func (m *match) Step(t *game.Tick) {
 	if runs {
 		m.advance(t)
 	}
+	if m.abandoned() {
+		return
+	}
 	m.script.settle()
 	if m.beforeRounding() {
 		m.layout.root.round(m.state, &m.writer.maps)
@@ -229,6 +232,9 @@ func (m *match) runLoaded() {
 // advance is the part of a tick that follows its events.
 func (m *match) advance(t *game.Tick) {
 	m.runHandlers(t)
+	if m.abandoned() {
+		return
+	}
 	if m.rules.Input.apply != nil && !t.Intermission {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {
@@ -237,8 +243,7 @@ func (m *match) advance(t *game.Tick) {
 		}
 	}
 	if m.rules.Step != nil && !t.Intermission {
-		m.rules.Step(m.state, &m.tick)
-		m.endHandler()
+		m.runStep()
 	}
 	m.script.settle() // queued input may make calls
 	m.answerRefused()

@@ -257,21 +257,37 @@ const (
 // reliable messages, which are part of the match's state, so they survive a failover.
 func (m *match) command(player uint32, data []byte) {
 	name, id, argument, awaited := splitCommand(data)
-	var reply any
 	h, err := m.commandOf(player, name)
 	if len(argument) == 0 {
 		argument = []byte("null")
 	}
 	if err == nil {
-		reply, err = m.runCommand(h, player, argument)
+		err = m.request(player, func() error {
+			reply, err := m.runCommand(h, player, argument)
+			switch {
+			case err != nil:
+				return err
+			case h.awaits != nil:
+				m.tick.await(*h.awaits, reply, player, id, awaited)
+			case !awaited || m.sendValue(player, string(id), reply):
+			case m.has(behavior.UndoneRefusals):
+				return errReplyUndone
+			default:
+				return errReplyLost
+			}
+			return nil
+		})
 	}
-	switch {
-	case err == nil && h.awaits != nil:
-		m.tick.await(*h.awaits, reply, player, id, awaited)
-	case err != nil || awaited:
-		m.reply(player, string(id), awaited, reply, err)
+	if err != nil {
+		m.reply(player, string(id), awaited, nil, err)
 	}
 }
+
+// The errors for a reply that does not fit.
+var (
+	errReplyUndone = fmt.Errorf("the command is undone, because its reply has more than %d bytes", game.MaxSend)
+	errReplyLost   = fmt.Errorf("the command was applied, but its reply has more than %d bytes", game.MaxSend)
+)
 
 func splitCommand(data []byte) (name, id, argument []byte, awaited bool) {
 	head, argument, _ := bytes.Cut(data, []byte(" "))
@@ -282,32 +298,44 @@ func splitCommand(data []byte) (name, id, argument []byte, awaited bool) {
 func (m *match) runCommand(h *callback, player uint32, argument []byte) (any, error) {
 	m.tick.sender = player
 	defer func() { m.tick.sender = 0 }()
-	m.beforeRequest(player)
 	reply, err := h.run(m.state, &m.tick, player, argument)
-	m.afterRequest(h, err)
+	if err == nil {
+		m.noteSucceeded(h)
+	}
 	return reply, err
 }
 
 func (m *match) reply(player uint32, id string, awaited bool, reply any, err error) {
-	if err == nil && !awaited {
-		return
+	if err == nil {
+		if !awaited || m.sendValue(player, id, reply) {
+			return
+		}
+		err = errReplyLost
 	}
 	t := &m.tick
-	t.buffer = append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(id, maxCallID)), ',')
-	start := len(t.buffer)
-	if err == nil {
-		t.buffer = t.messageWriter().append(append(t.buffer, `"value":`...), reflect.ValueOf(reply))
-		if len(t.buffer) >= game.MaxSend {
-			err = fmt.Errorf("the command was applied, but its reply has more than %d bytes", game.MaxSend)
-		}
-	}
+	t.buffer = t.openReply(id)
 	if why, _ := err.(cause.Reason); why == cause.Panicked { // or has made the state too large
 		t.buffer = append(t.buffer, `"error":"the game did not handle the command","dropped":true`...)
-	} else if err != nil {
-		t.buffer = appendString(append(t.buffer[:start], `"error":`...), game.CutText(err.Error(), maxReason))
+	} else {
+		t.buffer = appendString(append(t.buffer, `"error":`...), game.CutText(err.Error(), maxReason))
 	}
 	t.buffer = append(t.buffer, '}')
 	t.Tick.Send(game.Own(player), t.buffer)
+}
+
+func (t *Tick) openReply(id string) []byte {
+	return append(appendString(append(t.buffer[:0], `{"id":`...), game.CutText(id, maxCallID)), ',')
+}
+
+// sendValue sends the reply of a command. It reports false if that does not fit.
+func (m *match) sendValue(player uint32, id string, reply any) bool {
+	t := &m.tick
+	t.buffer = append(t.messageWriter().append(append(t.openReply(id), `"value":`...), reflect.ValueOf(reply)), '}')
+	if len(t.buffer) > game.MaxSend {
+		return false
+	}
+	t.Tick.Send(game.Own(player), t.buffer)
+	return true
 }
 
 // commandOf returns the handler of a command, if the player may send it now.

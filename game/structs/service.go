@@ -95,13 +95,13 @@ type Method[Q, A any] struct {
 	Name string // letters, digits and underscores
 }
 
-// Handle declares the handler of a method. If the handler returns an error, the caller gets its text. Changes to the
-// state are not undone, so validate the argument first.
+// Handle declares the handler of a method. If the handler returns an error, the caller gets its text, and all that
+// the handler has done is undone.
 func Handle[S, Q, A any](m Method[Q, A], handler func(s *S, t *Tick, argument Q) (A, error)) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}
 	}
 	h := Request(m.Name, func(s *S, t *Tick, _ uint32, argument Q) (A, error) { return handler(s, t, argument) })
-	h.trigger, h.declared = onMethod, handler
+	h.trigger = onMethod
 	return h
 }

@@ -187,6 +187,9 @@ func (m *match) handle(u *unhandled) {
 	m.saves.event = u
 	switch h := m.handler(u.Trigger, u.Name); {
 	case h == nil:
+		if m.causes != nil {
+			m.causes.ForStep = true
+		}
 		m.handleByDefault(u)
 		m.replyAwaited(&u.Answer, nil, serviceFailed(u.Name))
 	case u.Trigger == onArrival:

@@ -92,6 +92,9 @@ const (
 	LargePayloads         = Behavior(journal.Format11) // game.Def.LargePayloads applies; a longer command is dropped
 
 	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
+
+	UndoneRefusals = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
+	UndoneSteps    = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -35,12 +35,16 @@ const (
 	Lock     // a join that is skipped locks the match
 	Farewell // everybody is removed, and the game gets only their leaves
 	Halt     // everybody is removed, and the game does not run
+	Step     // the game's handlers run, but not its Step; see also AnswersWait
 )
+
+// AnswersWait is the decision that a tick without Step gets no answers, outcomes or arrivals, since Step reads some.
+var AnswersWait = ID{Kind: Step, Number: 1}
 
 // String returns the name that logs use.
 func (k Kind) String() string {
 	return [...]string{"", "leave", "drop, return or rename", "join", "arrival", "outcome of a transfer", "answer",
-		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt"}[k]
+		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt", "step"}[k]
 }
 
 // ID identifies an event within its tick. The zero ID is none.
@@ -159,7 +163,12 @@ type Tracker struct {
 	Notices []Notice
 	Waiting int // events on the waiting list; it outlasts the tick
 
+	Stepped bool // the game's Step has run
+	ForStep bool // an answer, outcome or arrival has had no handler, and so is left to that
+
 	Senderless []string // see NoteSenderless
+
+	Requests Requests
 
 	retries  retries
 	declined map[ID]ID
@@ -187,7 +196,8 @@ func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
 	t.Senderless = nil
-	t.Replies = false
+	t.Replies, t.Stepped, t.ForStep = false, false, false
+	t.Requests.beginRun()
 }
 
 // BeginStep forgets the lists of the last Step. A tick that starts a round may have several.

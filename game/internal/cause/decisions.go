@@ -22,6 +22,11 @@ const (
 	SaveTooLarge
 	SaveInvalid
 	SaveYielded
+
+	// These concern no handler of package structs.
+
+	Refused   // the event lists no IDs, but each RefusedRequest
+	Postponed // the match keeps the command for its next tick
 )
 
 // Error returns the reason in words for a player.

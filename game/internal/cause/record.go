@@ -59,6 +59,9 @@ func (t *Tracker) Read(e *journal.Event) error {
 		if !why.isReason() {
 			return errMalformed
 		}
+		if Reason(e.Number) == Refused {
+			return t.Requests.read(e.Data)
+		}
 		return eachID(e.Data, func(id ID) { t.Decline(id, why) })
 	}
 	return eachID(e.Data, func(id ID) {
@@ -85,9 +88,10 @@ func (t *Tracker) note(id ID) {
 	t.skip[id] = true
 }
 
-// Withholds reports whether an event of a record keeps anything from the game. A mere decision does not.
+// Withholds reports whether an event of a record keeps anything from the game. A mere decision does not, nor
+// does what follows from the game's own refusals.
 func Withholds(e journal.Event) (yes bool) {
-	if e.Kind == journal.EventSkip || e.Kind == journal.EventDecline {
+	if why := Reason(e.Number); e.Kind == journal.EventSkip || e.Kind == journal.EventDecline && why < Refused {
 		_ = eachID(e.Data, func(id ID) { yes = yes || id.Kind != Lock }) // Read reports the error
 	}
 	return yes
@@ -99,7 +103,7 @@ func eachID(b []byte, f func(ID)) error {
 		b = b[1:]
 		for _, field := range [...]*uint32{&id.Player, &id.Number} {
 			v, n := binary.Uvarint(b)
-			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Halt {
+			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Step {
 				return errMalformed
 			}
 			*field, b = uint32(v), b[n:]

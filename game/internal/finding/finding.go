@@ -28,6 +28,19 @@ type Finding struct {
 	Symbol Symbol
 }
 
+// RuleRefusal is what a comment names to say that a handler relies on its changes although it refuses.
+const RuleRefusal = "refusal"
+
+// ReliesOnRefusal returns the finding for such a comment.
+func ReliesOnRefusal(file string, line int) Finding {
+	return Finding{
+		Rule: RuleRefusal, Fails: true, File: file, Line: line,
+		Problem:     "a comment says that a handler changes something on purpose, and then refuses",
+		Consequence: "a refusal undoes all that its handler has done, so that change is lost",
+		Fix:         "let the handler reply instead of refusing, as game/COMMANDS.md shows, and delete the comment",
+	}
+}
+
 // A Symbol names a declaration as package reflect does.
 type Symbol struct {
 	Package string // the import path

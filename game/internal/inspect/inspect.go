@@ -25,8 +25,6 @@ type Match interface {
 	// VisitRounded reports the floats that are rounded after each tick, in steps of their scale. element tells a
 	// field's elements apart from tick to tick. Of a long list, it reports only the first elements.
 	VisitRounded(visit func(f *Rounded, element uint64, steps, rounded float64))
-	// HasLiveSaves reports whether the players' saves are part of the state.
-	HasLiveSaves() bool
 	// HasPredicted reports whether a field that is tagged predict has an element.
 	HasPredicted() bool
 	// Position returns where the element of a player is. ok is false if they have none with a position.
@@ -84,10 +82,6 @@ type Match interface {
 type Observer interface {
 	// Found reports a mistake, as often as it happens.
 	Found(f finding.Finding)
-	// BeforeRequest precedes a handler that can refuse its event. player is 0 for a method.
-	BeforeRequest(player uint32)
-	// Refused follows if it has.
-	Refused(r Refusal)
 	// Succeeded follows the handler of a command that has returned no error.
 	Succeeded(command string)
 	// Saw reports a call of structs.Saw for an element that the player's client interpolates. pressed says whether
@@ -95,14 +89,6 @@ type Observer interface {
 	Saw(player uint32, pressed bool)
 	// BeforeRounding follows the last handler of a Step, and says whether the floats are to be rounded.
 	BeforeRounding() bool
-}
-
-// A Refusal is an error that a handler has returned.
-type Refusal struct {
-	What          string // like "command buy"
-	Handler       any    // the game's function
-	Err           error
-	ChangedTimers bool // it has started or cancelled one
 }
 
 // Rounded is a float field with a scale.

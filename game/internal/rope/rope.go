@@ -2,6 +2,7 @@
 package rope
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -67,4 +68,11 @@ func (r *Rope) Hash(from int) (h Hash) {
 		h, from = h.Update(r.Bytes[from:p.At]).Join(p.Sum), p.At
 	}
 	return h.Update(r.Bytes[from:])
+}
+
+// HasTail reports whether another rope equals r from a byte on, before which r has no pieces. Their pieces must have
+// the identical values.
+func (r *Rope) HasTail(from int, tail *Rope) bool {
+	same := func(a, b Piece) bool { return a.At-from == b.At && a.Value == b.Value }
+	return bytes.Equal(r.Bytes[from:], tail.Bytes) && slices.EqualFunc(r.Pieces, tail.Pieces, same)
 }

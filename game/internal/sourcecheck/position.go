@@ -2,6 +2,7 @@ package sourcecheck
 
 import (
 	"bytes"
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -71,6 +72,19 @@ func (s *Source) lookup(symbol finding.Symbol) (found []*types.TypeName) {
 func (s *Source) Silenced(f finding.Finding) bool {
 	rules := s.ignored[line{filepath.Clean(f.File), f.Line}]
 	return slices.Contains(rules, f.Rule) || slices.Contains(rules, allRules)
+}
+
+// Silencing returns the lines on which a comment silences a rule by its name, in order.
+func (s *Source) Silencing(rule string) (lines []token.Position) {
+	for at, rules := range s.ignored {
+		if slices.Contains(rules, rule) {
+			lines = append(lines, token.Position{Filename: at.file, Line: at.number})
+		}
+	}
+	slices.SortFunc(lines, func(a, b token.Position) int {
+		return cmp.Or(cmp.Compare(a.Filename, b.Filename), cmp.Compare(a.Line, b.Line))
+	})
+	return lines
 }
 
 const allRules = "*"

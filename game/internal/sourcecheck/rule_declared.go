@@ -13,7 +13,7 @@ const (
 	timerCalls = "structs.Tick.After structs.Tick.At"
 	endCalls   = "structs.Tick.End structs.Tick.Finish structs.Tick.CallOffRound structs.Tick.CallOffMatch"
 
-	panics = "the call panics when it is reached, which undoes its event, or ends the match if it is in Step"
+	panics = "the call panics when it is reached, which undoes its event or its Step"
 )
 
 // A typeSet holds the types that a game declares for a purpose.

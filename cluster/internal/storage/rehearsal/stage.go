@@ -1,6 +1,7 @@
 package rehearsal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -99,7 +100,7 @@ func (s *stage) tick() {
 		s.answer(call)
 	}
 	known := len(s.warnings)
-	if why := s.match.Step(); why != "" {
+	if why := cmp.Or(s.match.Step(), s.match.FailedStep()); why != "" {
 		s.failed, s.warnings = true, s.warnings[:known]
 		s.fail(errors.New(why))
 	}

@@ -246,16 +246,14 @@ func TestStateOutsideTheMatch(t *testing.T) {
 	}
 }
 
-func TestAcceptedFindings(t *testing.T) {
+func TestHandlerThatReliesOnARefusalFails(t *testing.T) {
 	f := newFolder(t)
 	const buy = "commands: { buy: o.command(o.nothing, (m) => { m.n -= 3; return o.refuse('no'); }) }"
-	f.game(number, "version: 1", buy+" // overtime:ignore refusal\n")
-	if out := f.expect(nil, "never succeeded"); strings.Contains(out, "(refusal)") {
-		t.Error("the comment has no effect")
-	}
 	f.game(number, "version: 1", buy)
+	f.expect(nil, "never succeeded")
+	f.game(number, "version: 1", buy+" // overtime:ignore refusal\n")
 	f.o.Strict = false
-	f.expect(nil, "warning: game.ts:5")
+	f.expect(ErrFailed, "game.ts:5", "reply instead of refusing")
 }
 
 // The check loads damaged states and converts made-up saves, with values that no type of the game has.

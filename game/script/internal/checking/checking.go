@@ -62,7 +62,7 @@ type test struct {
 }
 
 // Findings makes package gametest report them as it does those in the source of a game in Go.
-func (t *test) Findings() []finding.Finding { return t.found }
+func (t *test) Findings() []finding.Finding { return append(t.reliances(), t.found...) }
 
 // StartEngine makes package gametest look for what passes from one match to another.
 func (t *test) StartEngine() (def game.Def, stop func(), err error) { return t.start() }

@@ -77,8 +77,24 @@ func (s *source) Silenced(f finding.Finding) bool {
 	if f.Line < 1 || f.Line > len(lines) {
 		return false
 	}
-	m := ignoreComment.FindStringSubmatch(lines[f.Line-1])
-	return m != nil && slices.Contains(strings.Fields(strings.ReplaceAll(m[1], ",", " ")), f.Rule)
+	return silences(lines[f.Line-1], f.Rule)
+}
+
+func silences(line, rule string) bool {
+	m := ignoreComment.FindStringSubmatch(line)
+	return m != nil && slices.Contains(strings.Fields(strings.ReplaceAll(m[1], ",", " ")), rule)
+}
+
+// reliances returns the findings for comments that accept the changes of a refusal.
+func (s *source) reliances() (found []finding.Finding) {
+	for _, name := range s.files {
+		for i, line := range strings.Split(s.texts[name], "\n") {
+			if silences(line, finding.RuleRefusal) {
+				found = append(found, finding.ReliesOnRefusal(name, i+1))
+			}
+		}
+	}
+	return found
 }
 
 // Enums implements finding.Script.

@@ -37,8 +37,6 @@ var phrases = []string{
 	"in Join, append", "in join, add",
 	"Join runs for", "join runs for",
 	"Sees hides", "sees hides",
-	"returns the error", "refuses with",
-	"an error does not undo", "a refusal does not undo",
 	", and leave any json tag as it was", "",
 	".ConvertOldSave changes", ": the function of playerSave changes",
 	"its ConvertOldSave", "the function of its playerSave",

@@ -145,7 +145,7 @@ func TestSimBrokenWorldsCanBeReset(t *testing.T) {
 		failing := w.Found("north", 5)
 		w.UntilAllSleep()
 		rules := simtest.RealmRules(false)
-		rules.Step = func(m *simtest.Realm, _ *structs.Tick) {
+		rules.Loaded = func(m *simtest.Realm) {
 			if m.Vault == simtest.RealmGold+5 {
 				panic("a state that this version did not expect")
 			}

@@ -60,6 +60,18 @@ func fragileRealm(fixed bool) structs.Rules[simtest.Realm] {
 	return rules
 }
 
+// hopelessRealm is the fragile realm whose Loaded has the bug too, if it is told so. A world then stops at the first
+// Step that fails, instead of going on without for 10 s.
+func hopelessRealm(hopeless func() bool) structs.Rules[simtest.Realm] {
+	rules := fragileRealm(false)
+	rules.Loaded = func(m *simtest.Realm) {
+		if m.Unknown != 0 && hopeless() {
+			panic("a bad harvest")
+		}
+	}
+	return rules
+}
+
 func restartWith(w *simtest.RealmWorld, rules structs.Rules[simtest.Realm]) {
 	w.Games = []game.Def{rules.Game()}
 	for _, data := range w.ShutDown(0, w.Alive()...) {
@@ -182,11 +194,15 @@ func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
 		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
-		restartWith(w, fragileRealm(false))
+		var stopped atomic.Bool
+		restartWith(w, hopelessRealm(stopped.Load))
 		id, playing := w.Found("north", 1), tryWorld(w, "ga", "north", time.Minute)
 		time.Sleep(2 * time.Second)
 		sowIn(w, id, 13)
+		time.Sleep(5 * time.Second)
+		wantProblems(w, "steps of game realm that failed and were undone")
 		closed, _ := errors.AsType[*client.CloseError](<-playing)
+		stopped.Store(true)
 		if closed == nil || closed.Code != schema.CloseMatchFailed || closed.Reason != loop.FailedText {
 			w.Fail("the player is told %v", closed)
 		}
@@ -211,7 +227,7 @@ func TestSimFailedWorldLetsItsPlayersGo(t *testing.T) {
 
 func TestSimTransferToAFailedWorldIsRefusedAtOnce(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
-		restartWith(w, fragileRealm(false))
+		restartWith(w, hopelessRealm(func() bool { return true }))
 		north, south := w.Found("north", 1), w.Found("south", 1)
 		sowIn(w, north, 13)
 		time.Sleep(5 * time.Second)
@@ -238,7 +254,8 @@ func TestSimFailingWorldsConserveGold(t *testing.T) {
 		rules := simtest.RealmRules(true)
 		step := rules.Step
 		rules.Step = func(m *simtest.Realm, t *structs.Tick) {
-			if step(m, t); t.N%83 == 0 && !fixed.Load() {
+			step(m, t)
+			if (t.N%23 == 0 || t.N%160 >= 55) && !fixed.Load() { // once, and for over 10 s
 				panic("a bad day")
 			}
 		}
@@ -267,11 +284,12 @@ func TestSimArrivalWaitsForAFailedWorld(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		var broken atomic.Bool
 		rules := simtest.RealmRules(false)
-		rules.Step = func(m *simtest.Realm, _ *structs.Tick) {
+		rules.Loaded = func(m *simtest.Realm) {
 			if m.Name == "north" && broken.Load() {
 				panic("a bad day")
 			}
 		}
+		rules.Step = func(m *simtest.Realm, _ *structs.Tick) { rules.Loaded(m) }
 		rules.Handlers[0] = structs.Arrival(simtest.Caravan, func(_ *simtest.Realm, t *structs.Tick, gold int32,
 			a game.Arrival) {
 			for _, player := range a.Players {
@@ -486,7 +504,7 @@ func TestSimSavesOfAnUnloadableWorldCanBeReleased(t *testing.T) {
 // A failed world can be put back to an earlier state, which clears its problem on all nodes.
 func TestSimFailedWorldCanBeRestored(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
-		restartWith(w, fragileRealm(false))
+		restartWith(w, hopelessRealm(func() bool { return true }))
 		id := w.Found("north", 1)
 		w.UntilAllSleep()
 		_, export := w.Call(w.AnyNode(w.Rand), "GET", "/v1/worlds/"+id+"/export", "", "")

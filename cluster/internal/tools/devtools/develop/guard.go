@@ -144,6 +144,9 @@ func (g *guarded) Step(t *game.Tick) {
 	}
 	g.skipToTimer(t.N)
 	state, err := g.attempt(&own, g.Match.Step)
+	if loop.Repeats(t) { // without a handler that has refused
+		return
+	}
 	if err != nil {
 		g.held.add(&fresh)
 		g.pause(err)

@@ -47,7 +47,11 @@ func market[Save any](name string, pay func(*Save)) game.Def {
 		Door: func(*state, game.Visitor) error { return nil },
 		Handlers: []structs.Handler[state]{
 			structs.PlayerSave(func(s *state, _ uint32) *Save { return &s.Purse }),
-			structs.Receive(coin, func(*state, *structs.Tick, uint32, int) error { return errors.New("no room") }),
+			structs.Receive(coin, func(s *state, t *structs.Tick, _ uint32, _ int) error {
+				s.Open = true // which is undone
+				t.Log("the purse is full")
+				return errors.New("no room")
+			}),
 			structs.Answer(oracle, func(*state, *structs.Tick, int, int, error) error { return errors.New("not now") }),
 			structs.Timer(func(s *state, t *structs.Tick, x payment) {
 				pay(&s.Purse)

@@ -12,7 +12,7 @@ export interface Refusal {
   readonly $full?: true;
 }
 
-/** Returns a refusal, whose text the player is shown. Changes to the state are not undone, so check first. */
+/** Returns a refusal, whose text the player is shown. That of a command, method or grant undoes its handler. */
 export const refuse = (why: string): Refusal => ({ $refused: String(why) });
 
 /** What `door` returns to refuse a visitor only until a seat is free. With `def.worldLine`, a player then waits. */

@@ -21,8 +21,8 @@ export function method<Q, A>(name: string, argument: Type<Q>, reply: Type<A>): M
 }
 
 /**
- * Declares the handler of a method, for `handlers`. The caller gets its reply, or the text of its refusal. Changes to
- * the state are not undone, so check first.
+ * Declares the handler of a method, for `handlers`. The caller gets its reply, or the text of its refusal. A refusal
+ * undoes all that the handler has done.
  */
 export function handle<S, Q, A>(
   of: Method<Q, A>,

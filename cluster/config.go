@@ -360,8 +360,8 @@ type Webhook struct {
 type TwoNodes string
 
 const (
-	// TwoNodesSafe guarantees that a match never runs twice. The match ends if its owner fails and no third node can
-	// confirm the failure.
+	// TwoNodesSafe guarantees that a match never runs twice. If its owner fails and no third node can confirm the
+	// failure, the match waits up to 10 minutes for a node to start on the owner's Data. Without Data it ends.
 	TwoNodesSafe TwoNodes = "safe"
 
 	// TwoNodesAvailable lets the standby take over on its own when the owner's process is gone. After a network

@@ -131,7 +131,7 @@ func (o *options) clusterFlags(f *flag.FlagSet) {
 	f.StringVar(&o.route, "route", route,
 		"`MODE` for players whose match is on another node: redirect, or proxy if they cannot reach that node")
 	f.StringVar(&o.twoNodes, "two-nodes", string(cmp.Or(o.TwoNodes, cluster.TwoNodesSafe)),
-		"`POLICY` when one of only two nodes fails: safe (the match ends) or available (it may run twice)")
+		"`POLICY` when one of only two nodes fails: safe (wait for it) or available (a match may run twice)")
 	f.BoolVar(&o.NoForcedRecovery, "no-forced-recovery", o.NoForcedRecovery,
 		"without a quorum, keep matchmaking down until the dead nodes are removed, "+
 			"instead of resuming after 10 minutes")

@@ -43,12 +43,13 @@ func (n *Node) behindLine(m *netcode.Match, a *loop.Attach) bool {
 // identify is netcode.Config.Identify. It leads a player to the seat that they have under any of their ids.
 func (n *Node) identify(ctx context.Context, m *netcode.Match, a *loop.Attach) (err error) {
 	id := a.Who.ID
+	if !a.Who.Spectator && !a.Who.Bot && !a.Resume {
+		n.identities.Seat(ctx, id)
+	}
 	if hosted := n.host.Get(m.ID()); hosted != nil {
 		id, err = hosted.EntryID(ctx, id)
-	} else if m.Config().Game.StableIDs { // it is just starting or leaving
+	} else if n.identities.Enabled() { // it is just starting or leaving
 		return netcode.ErrBusy
-	} else {
-		n.identities.TryLoad(ctx, id)
 	}
 	if err != nil {
 		n.lockouts.Add(lockout.Of(err))

@@ -9,18 +9,18 @@ import (
 
 // A Caller is the player who sent a request to Config.Handler.
 type Caller struct {
-	ID      string // as in GET /v1/me; the account's id once it has taken over a guest's progress
+	ID      string // as in GET /v1/me and game.Player; a sign-in does not change it
 	Name    string // chosen by the player
 	Account bool   // the player has signed in
 
-	// StableID is the id that the player keeps through a sign-in; see game.Def.StableIDs. If no game has that setting,
-	// it is empty while the store is unavailable.
+	// StableID equals ID, except for an account of an earlier release; see game.Def.StableIDs. For that, it is the id of
+	// its first guest, or may be empty while the store is unavailable.
 	StableID string
 }
 
 // Who returns the guest or account whose token is in a request. It returns an error if there is no valid token, if the
-// player is banned, or if the player is a guest and guests are not allowed. If a game has Def.StableIDs, it also
-// fails while the store cannot say who the player is. Pass the error to [Node.Fail]. Who does not call Config.OnAuth.
+// player is banned, or if the player is a guest and guests are not allowed. It also fails while only the store
+// could say who the player is, and is unavailable. Pass the error to [Node.Fail]. Who does not call Config.OnAuth.
 func (n *Node) Who(r *http.Request) (Caller, error) {
 	c, err := n.players.Who(r)
 	return Caller(c), err

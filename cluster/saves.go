@@ -20,7 +20,7 @@ import (
 type SaveHeldError struct {
 	Match string // the id of that match
 
-	// Player is the game.Player.ID of the seat. After a sign-in it may still be that of the guest who took the seat.
+	// Player is the game.Player.ID of the seat.
 	Player string
 }
 

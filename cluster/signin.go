@@ -8,6 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -40,8 +41,7 @@ type Visit struct {
 	MatchName string // for enter, and with Match if that match has a name, except for ticket
 	Creates   bool   // for enter: no match has the name, so the request would create one
 
-	// StableID is the id that the player keeps through a sign-in; see game.Def.StableIDs. It is empty for signin. In a
-	// game without that setting, it is also empty while the store is unavailable.
+	// StableID equals Player.ID, except for an account of an earlier release; see [Caller]. It is empty for signin.
 	StableID string
 }
 
@@ -98,9 +98,16 @@ func (n *Node) openIdentities() (err error) {
 	cfg := identity.Config{
 		Peers: n.peers, Data: n.cfg.Data, Log: n.cfg.Log,
 		Enabled: func() bool { return len(n.playerSettings.Load().Providers) > 0 },
+		OneID:   func() bool { return n.upgrade.Format() >= journal.Format12 },
+		Games:   map[string]bool{}, IsAccount: signin.IsAccount,
 	}
-	if n.progress != nil {
-		cfg.Stored, cfg.Deleted, cfg.Allowance = n.progress.Guests, n.progress.DeletedAt, n.progress.DB.Allowance
+	for _, def := range n.cfg.Games {
+		cfg.Games[def.Name] = def.StableIDs
+	}
+	if p := n.progress; p != nil {
+		cfg.Stored, cfg.Deleted = p.Identity, p.DeletedAt
+		cfg.Settle, cfg.RecordGames = p.Settle, p.RecordGames
+		cfg.Allowance = p.DB.Allowance
 	}
 	n.identities, err = identity.Open(cfg)
 	return err

@@ -45,7 +45,7 @@ func (m *Garden) door(v game.Visitor) error {
 }
 
 var garden = structs.Rules[Garden]{
-	Def: game.Def{Name: "garden", Version: 1, Clock: true, Worlds: true, StableIDs: true,
+	Def: game.Def{Name: "garden", Version: 1, Clock: true, Worlds: true,
 		Named: func(string) ([]byte, error) { return nil, nil }},
 	Start: func(m *Garden, s game.Setup) error { m.Owner = s.Name; return nil },
 	Door:  (*Garden).door,

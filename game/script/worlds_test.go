@@ -183,8 +183,7 @@ func TestMistakesInAListOfGames(t *testing.T) {
 	for list, want := range map[string]string{
 		"[]":                                   "rules(...), or a list of those",
 		"[g({ name: 'a' }), g({ name: 'a' })]": "two games are called a",
-		"[g({ name: 'a' }), g({ name: 'b', worlds: true })]":               "game 2 of the list: def.worlds needs named",
-		"g({ name: 'a', worlds: true, stableIDs: false }, { named() {} })": "a world always has stable ids",
+		"[g({ name: 'a' }), g({ name: 'b', worlds: true })]": "game 2 of the list: def.worlds needs named",
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -19,7 +19,7 @@ type BoardEntry struct {
 	Points int64
 	Rounds int64 // the number of rounds that have counted towards the entry
 
-	// StableID is the player's Profile.StableID, if a game of the server has stable ids and Player is not empty.
+	// StableID is the player's Profile.StableID, unless Player is empty.
 	StableID string `json:"stable_id"`
 }
 
@@ -54,7 +54,7 @@ type Profile struct {
 	Ratings map[string]float64 // by queue
 	Saves   map[string][]byte  // by the game's Def.SaveName, or else by its name
 
-	// StableID stays the same when a guest signs in. Name what the player owns after it, such as their world.
+	// StableID equals Player, except for an account of an earlier release.
 	StableID string `json:"stable_id"`
 }
 

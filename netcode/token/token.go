@@ -72,6 +72,8 @@ type Guest struct {
 	ID     string    // see ValidID
 	Name   string    // see validName
 	Expiry time.Time // seconds count
+
+	KnownAs string // the id that an account has taken, or ""; see ValidID
 }
 
 const (
@@ -183,13 +185,16 @@ func (k *Keyring) VerifyResume(s string, now time.Time) (Resume, error) {
 // SignGuest returns the bearer for g, or ErrInvalid.
 func (k *Keyring) SignGuest(g Guest) (string, error) {
 	name, ok := signedName(g.Name)
-	if !ValidID(g.ID) || !ok {
+	if !ValidID(g.ID) || !ok || g.KnownAs != "" && !ValidID(g.KnownAs) {
 		return "", ErrInvalid
 	}
 	w := writer{}
 	w.expiry(g.Expiry)
 	w.text(g.ID)
 	w.text(name)
+	if g.KnownAs != "" {
+		w.text(g.KnownAs)
+	}
 	return k.sign(kindGuest, w)
 }
 
@@ -200,6 +205,9 @@ func (k *Keyring) VerifyGuest(s string, now time.Time) (Guest, error) {
 		return Guest{}, err
 	}
 	g := Guest{Expiry: r.expires, ID: r.id(), Name: r.name()}
+	if !r.end() {
+		g.KnownAs = r.id()
+	}
 	if !r.end() {
 		return Guest{}, errMalformed
 	}

@@ -60,7 +60,7 @@ interface BoardEntry {
     readonly rank: number;
     /** Empty, as is the name, for a backend's player who is not public. */
     readonly playerId: string;
-    /** See Profile.stableId. It is present if a game of the server has stable ids. */
+    /** See Profile.stableId. */
     readonly stableId?: string;
     /** Chosen by the player: show it as text, never as HTML. */
     readonly name: string;
@@ -77,7 +77,7 @@ interface Board {
 }
 interface Profile {
     readonly playerId: string;
-    /** An id that stays the same when a guest signs in. Name what the player owns after it, such as their world. */
+    /** The same as playerId, except for an account of an earlier release. */
     readonly stableId: string;
     readonly name: string;
     /** False for a guest. */

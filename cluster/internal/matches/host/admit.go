@@ -115,14 +115,11 @@ func (m *Match) SeatID(player string) string {
 
 // seatIDs returns the ids whose seats in this match are a player's.
 func (m *Match) seatIDs(player string) []string {
-	return m.players.SeatIDs(player, m.Config().Game.StableIDs)
+	return m.players.SeatIDs(m.Config().Game.Name, player)
 }
 
 // SeatIDs returns the ids whose seats and tickets in a game are a player's, beginning with the given one.
-func (h *Host) SeatIDs(game, player string) []string {
-	def, _ := h.cfg.Games.Find(game) // one that this node lacks has no stable ids
-	return h.cfg.Players.SeatIDs(player, def.StableIDs)
-}
+func (h *Host) SeatIDs(game, player string) []string { return h.cfg.Players.SeatIDs(game, player) }
 
 func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) string {
 	ids := m.seatIDs(player)

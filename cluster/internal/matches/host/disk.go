@@ -103,7 +103,7 @@ func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]
 	if !slices.ContainsFunc(list, narrower) {
 		return list, err
 	}
-	own, failed := h.disk.Seated(ctx, scope, h.cfg.Players.SeatIDs(player, true))
+	own, failed := h.disk.Seated(ctx, scope, h.cfg.Players.OwnIDs(player))
 	return slices.DeleteFunc(list, func(m vocab.Match) bool {
 		return narrower(m) && !slices.ContainsFunc(own, func(x vocab.Match) bool { return x.ID == m.ID })
 	}), cmp.Or(err, failed)

@@ -65,13 +65,12 @@ func (m *Match) knock(ctx context.Context, player string, v *Visitor,
 
 // EntryID returns the id under which a player takes a seat in the match. The error is an vocab.ErrUnreachable. Any
 // goroutine.
-func (m *Match) EntryID(ctx context.Context, player string) (id string, err error) {
-	if !m.Config().Game.StableIDs {
-		m.players.TryLoad(ctx, player)
-	} else if player, err = m.players.Stable(ctx, player); err != nil {
+func (m *Match) EntryID(ctx context.Context, player string) (string, error) {
+	who, err := m.players.Identify(ctx, m.Config().Game.Name, player)
+	if err != nil {
 		return "", err
 	}
-	return m.SeatID(player), nil
+	return m.SeatID(who.InGame), nil
 }
 
 // Players knows the ids of players. It may be nil.

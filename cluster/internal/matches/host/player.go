@@ -235,10 +235,7 @@ func (h *Host) seatsAsleep(ctx context.Context, scope Scope, player string) (lis
 // inbound names the player by the first of their ids. The receiver may know them by another.
 func (h *Host) inbound(ids []string) (list []Arrival) {
 	for _, m := range h.indexed(&h.coming, ids) {
-		i, own := m.Info(), ids
-		if m.Config().Game.StableIDs {
-			own = m.seatIDs(ids[0])
-		}
+		i, own := m.Info(), m.seatIDs(ids[0])
 		for _, in := range i.Inbound {
 			if i.Outcome == 0 && slices.Contains(own, in.ID) {
 				in.ID = ids[0]

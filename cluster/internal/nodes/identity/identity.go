@@ -1,6 +1,7 @@
-// Package identity decides who a player is. A guest who signs in gets the id of an account, while seats, tickets and
-// results keep the id that they were made with. Code that looks for a player therefore asks a Registry for their ids,
-// and does not compare one id with another.
+// Package identity decides who a player is. Games, routes and clients know a player by one id; see Registry.Identify.
+// The store keeps their progress under the id of their account, and seats, tickets and results have the id that they
+// were made with. Code that looks for a player therefore asks a Registry for their ids, and does not compare one id
+// with another.
 //
 // Every node has the links between guests and accounts in memory, so lookups do not wait and work without a database.
 // Links are sent to all nodes at sign-in, fetched from other nodes after a gap, and kept in the data folder.
@@ -12,6 +13,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
@@ -33,19 +35,36 @@ type Config struct {
 	Log     *slog.Logger
 	Enabled func() bool // whether players can sign in
 
-	// Stored returns the account that has a player's progress, and guests whose progress has moved to it, beginning
-	// with the one who did so first. It is nil without a store.
-	Stored func(ctx context.Context, player string) (account string, guests []string, err error)
+	OneID     func() bool // see Registry.OneID; nil: never
+	IsAccount func(id string) bool
+	Games     map[string]bool // by name: game.Def.StableIDs
+
+	// Stored returns what the store knows of a player. It is nil without a store.
+	Stored func(ctx context.Context, player string) (Record, error)
+	// Settle is store.Store.Settle, and RecordGames is store.Store.RecordGames. Both are nil without a store.
+	Settle      func(ctx context.Context, player, id string, seated bool) (string, error)
+	RecordGames func(ctx context.Context, games map[string]bool) (map[string]bool, error)
 	// Deleted returns when an account was last deleted, or the zero time. It is nil without a store.
 	Deleted func(ctx context.Context, account string) (time.Time, error)
-	// Allowance returns what the timeouts of those two add for the distance to the store. It may be nil.
+	// Allowance returns what the timeouts of those add for the distance to the store. It may be nil.
 	Allowance func() time.Duration
 }
+
+// Record is what the store knows of a player.
+type Record struct {
+	Owner  string   // who has their progress
+	Guests []string // whose progress has moved to the owner, beginning with the one who did so first
+	ID     string   // that the owner has taken, if that is an account
+	Seated bool     // the player has had a seat
+}
+
+var errUnidentified = peers.Unavailable("the player cannot be identified right now: the store is unavailable")
 
 // Registry knows the ids of players. Its methods may be called from any goroutine. In a nil Registry, every player has
 // one id.
 type Registry struct {
-	cfg Config
+	cfg      Config
+	recorded atomic.Pointer[map[string]bool] // Config.Games as the store has them
 
 	mu       sync.Mutex // guards the following
 	table    table
@@ -54,16 +73,19 @@ type Registry struct {
 	written  uint64               // number of the last write to file
 	failing  bool                 // the disk error has been logged
 	cursors  map[string]cursor    // by node
-	loaded   map[string]bool      // players, since loadedAt
+	loaded   map[string]bool      // by player, since loadedAt: Record.Seated
 	timedOut map[string]time.Time // likewise
 	loadedAt time.Time
 }
 
 // Open reads the links in the data folder.
 func Open(cfg Config) (*Registry, error) {
-	r := &Registry{cfg: cfg, cursors: map[string]cursor{}}
+	r := &Registry{cfg: cfg, cursors: map[string]cursor{}, loaded: map[string]bool{}}
 	return r, r.read()
 }
+
+// Enabled reports whether players can sign in.
+func (r *Registry) Enabled() bool { return r != nil && r.cfg.Enabled() }
 
 // Links returns how many links are in memory.
 func (r *Registry) Links() int {
@@ -92,11 +114,18 @@ func (r *Registry) IDs(player string) []string {
 	return r.table.group(player, r.table.owner(player))
 }
 
-// SeatIDs is IDs for the seats and tickets of one game. With stable ids, an account does not have those of a guest who
-// has kept their own progress: the game would take the account for that guest.
-func (r *Registry) SeatIDs(player string, stable bool) []string {
+// SeatIDs is IDs for the seats and tickets of one game; see SharesSeats.
+func (r *Registry) SeatIDs(game, player string) []string {
+	if r.SharesSeats(game) {
+		return r.IDs(player)
+	}
+	return r.OwnIDs(player)
+}
+
+// OwnIDs is IDs without the guests who have kept their own progress, for whom a game must not take the account.
+func (r *Registry) OwnIDs(player string) []string {
 	ids := r.IDs(player)
-	if !stable || len(ids) == 1 {
+	if len(ids) == 1 {
 		return ids
 	}
 	r.mu.Lock()
@@ -151,7 +180,7 @@ func (r *Registry) Release(ctx context.Context, guest string) {
 	r.mu.Lock()
 	l := r.table.byGuest[guest]
 	r.mu.Unlock()
-	if l.Account != "" && !l.Permanent {
+	if l.Account != "" && l.Account != guest && !l.Permanent {
 		r.Link(ctx, guest, "", false)
 	}
 }
@@ -167,6 +196,9 @@ func (r *Registry) Cut(ctx context.Context, ids []string) {
 		for _, guest := range r.table.byAccount[id] {
 			cuts = append(cuts, r.table.byGuest[guest].cut())
 		}
+		if own := r.table.byGuest[id]; own.ID != "" {
+			cuts = append(cuts, own.cut())
+		}
 	}
 	r.mu.Unlock()
 	r.publish(ctx, cuts)
@@ -175,36 +207,14 @@ func (r *Registry) Cut(ctx context.Context, ids []string) {
 // Load adds those links of a player that only the store has: old ones, and those made by v0.3.0. It also ends those
 // whose Cut this node has missed. Call it where a player's id enters the node. The error is an vocab.ErrUnreachable.
 func (r *Registry) Load(ctx context.Context, player string) error {
-	_, err := r.Stable(ctx, player)
-	return err
+	if r.load(ctx, player, stableTimeout) != nil {
+		return errUnidentified
+	}
+	return nil
 }
 
 // TryLoad is Load for a caller who must work during an outage, with the known links. It waits less.
 func (r *Registry) TryLoad(ctx context.Context, player string) { _ = r.load(ctx, player, loadTimeout) }
-
-// Stable returns the id that a player keeps through a sign-in: that of the first guest whose progress has moved to
-// their account, or else their own. The error is an vocab.ErrUnreachable, if the store does not respond.
-func (r *Registry) Stable(ctx context.Context, player string) (string, error) {
-	return r.stable(ctx, player, stableTimeout)
-}
-
-// StableIfKnown is Stable for a caller who can do without. It waits less, and returns "" instead of an error.
-func (r *Registry) StableIfKnown(ctx context.Context, player string) string {
-	id, _ := r.stable(ctx, player, loadTimeout)
-	return id
-}
-
-func (r *Registry) stable(ctx context.Context, player string, limit time.Duration) (string, error) {
-	if r == nil {
-		return player, nil
-	}
-	if r.load(ctx, player, limit) != nil {
-		return "", peers.Unavailable("the player cannot be identified right now: the store is unavailable")
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return cmp.Or(r.table.first(r.table.owner(player)).Guest, player), nil
-}
 
 func (r *Registry) load(ctx context.Context, player string, limit time.Duration) error {
 	if r == nil || r.cfg.Stored == nil || !r.cfg.Enabled() || !r.due(player) {
@@ -213,12 +223,16 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 	if limit == loadTimeout && r.hasTimedOut(player) {
 		return context.DeadlineExceeded
 	}
-	if r.cfg.Allowance != nil {
-		limit += r.cfg.Allowance()
-	}
-	limited, cancel := context.WithTimeout(ctx, limit)
+	limited, cancel := context.WithTimeout(ctx, r.allowing(limit))
 	defer cancel()
-	links, err := r.corrections(limited, player)
+	r.mu.Lock()
+	asked := r.table.end()
+	r.mu.Unlock()
+	var links []Link
+	stored, err := r.cfg.Stored(limited, player)
+	if err == nil {
+		links, err = r.corrections(limited, player, stored, asked)
+	}
 	if err != nil {
 		if limited.Err() != nil && ctx.Err() == nil {
 			r.noteTimeout(player)
@@ -226,31 +240,41 @@ func (r *Registry) load(ctx context.Context, player string, limit time.Duration)
 		return err
 	}
 	r.publish(ctx, links)
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.loaded) < maxLoaded {
-		r.loaded[player] = true
-	}
+	r.noteLoaded(player, stored.Seated)
 	return nil
 }
 
-// corrections returns the links that make the table agree with the store about a player.
-func (r *Registry) corrections(ctx context.Context, player string) ([]Link, error) {
+// allowing returns a timeout for a query.
+func (r *Registry) allowing(limit time.Duration) time.Duration {
+	if r.cfg.Allowance == nil {
+		return limit
+	}
+	return limit + r.cfg.Allowance()
+}
+
+func (r *Registry) noteLoaded(player string, seated bool) {
 	r.mu.Lock()
-	asked := r.table.end()
-	r.mu.Unlock()
-	owner, guests, err := r.cfg.Stored(ctx, player)
+	defer r.mu.Unlock()
+	if len(r.loaded) < maxLoaded {
+		r.loaded[player] = seated
+	}
+}
+
+// corrections returns the links that make the table agree with the store about a player. asked is the table's end
+// before the store has answered.
+func (r *Registry) corrections(ctx context.Context, player string, stored Record, asked int) ([]Link, error) {
+	links, err := r.reconcile(ctx, stored, asked)
 	if err != nil {
 		return nil, err
 	}
-	links := r.missing(owner, guests, asked)
-	doubtful := r.unconfirmed(player, owner, guests)
+	links = append(links, r.missing(stored.Owner, stored.Guests, asked)...)
+	doubtful := r.unconfirmed(player, stored.Owner, stored.Guests)
 	if len(doubtful) == 0 {
 		return links, nil
 	}
 	deleted, err := r.cfg.Deleted(ctx, doubtful[0].Account)
 	for _, l := range doubtful {
-		if l.Time/int64(time.Millisecond) <= deleted.UnixMilli() {
+		if l.precedes(deleted) {
 			links = append(links, l.cut())
 		}
 	}
@@ -302,7 +326,8 @@ func (r *Registry) due(player string) bool {
 	if time.Since(r.loadedAt) > loadEvery {
 		r.loaded, r.timedOut, r.loadedAt = map[string]bool{}, map[string]time.Time{}, time.Now()
 	}
-	return !r.loaded[player]
+	_, loaded := r.loaded[player]
+	return !loaded
 }
 
 func (r *Registry) noteTimeout(player string) {

@@ -18,6 +18,9 @@ import (
 
 func open(t *testing.T, cfg Config) *Registry {
 	t.Helper()
+	if cfg.Games == nil {
+		cfg.Games = map[string]bool{"town": true, "duel": false}
+	}
 	cfg.Log, cfg.Enabled = slog.New(slog.DiscardHandler), func() bool { return true }
 	cfg.Peers = peers.New(peers.Config{ID: "n", Log: cfg.Log})
 	if cfg.Deleted == nil {
@@ -57,12 +60,12 @@ func TestLinks(t *testing.T) {
 
 func TestNodesAgreeInAnyOrder(t *testing.T) {
 	links := []Link{
-		{"g1", "u1", false, 9, 0, 0}, {"g1", "u2", true, 3, 0, 0}, {"g1", "u3", true, 4, 0, 0},
-		{"g4", "u1", true, 1, 0, 0}, {"g4", "", false, 2, 0, 1},
-		{"g5", "u1", true, 1, 7, 0}, {"g5", "", false, 2, 0, 1},
-		{"g5", "u4", true, 8, 0, 1}, {"g5", "u4", true, 8, 0, 0},
-		{"g2", "u1", false, 1, 0, 0}, {"g2", "", false, 2, 0, 0},
-		{"g3", "u2", false, 5, 0, 0}, {"g3", "u1", false, 5, 0, 0},
+		{"g1", "u1", false, 9, 0, 0, ""}, {"g1", "u2", true, 3, 0, 0, ""}, {"g1", "u3", true, 4, 0, 0, ""},
+		{"g4", "u1", true, 1, 0, 0, ""}, {"g4", "", false, 2, 0, 1, ""},
+		{"g5", "u1", true, 1, 7, 0, ""}, {"g5", "", false, 2, 0, 1, ""},
+		{"g5", "u4", true, 8, 0, 1, ""}, {"g5", "u4", true, 8, 0, 0, ""},
+		{"g2", "u1", false, 1, 0, 0, ""}, {"g2", "", false, 2, 0, 0, ""},
+		{"g3", "u2", false, 5, 0, 0, ""}, {"g3", "u1", false, 5, 0, 0, ""},
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 100 {
@@ -79,7 +82,7 @@ func TestNodesAgreeInAnyOrder(t *testing.T) {
 func TestOldestLinksAreDropped(t *testing.T) {
 	r := open(t, Config{})
 	for i := range maxLinks + 2 {
-		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1, 0, 0})
+		r.table.add(Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, 1, 0, 0, ""})
 	}
 	if len(r.table.byGuest) != maxLinks || len(r.table.byAccount) != maxLinks || r.Owner("g1") != "g1" {
 		t.Errorf("%d guests and %d accounts", len(r.table.byGuest), len(r.table.byAccount))
@@ -92,7 +95,7 @@ func TestOldestLinksAreDropped(t *testing.T) {
 func TestAnAccountHasFewIDs(t *testing.T) {
 	r := open(t, Config{})
 	for i := range 1000 {
-		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1, 0, 0})
+		r.table.add(Link{fmt.Sprint("g", i), "u", true, 1, 0, 0, ""})
 	}
 	if ids := r.Related("g0"); len(ids) != 2+maxGuests || ids[1] != "u" || ids[2] != "g999" {
 		t.Errorf("ids %q", ids)
@@ -118,11 +121,11 @@ func TestFileSurvivesACrash(t *testing.T) {
 
 func TestLoad(t *testing.T) {
 	calls := 0
-	r := open(t, Config{Stored: func(context.Context, string) (string, []string, error) {
+	r := open(t, Config{Stored: func(context.Context, string) (Record, error) {
 		if calls++; calls == 1 {
-			return "", nil, errors.New("down")
+			return Record{}, errors.New("down")
 		}
-		return "u1", []string{"g1"}, nil
+		return Record{Owner: "u1", Guests: []string{"g1"}}, nil
 	}})
 	r.TryLoad(t.Context(), "u1")
 	want(t, r.IDs("u1"), "u1")
@@ -132,20 +135,20 @@ func TestLoad(t *testing.T) {
 
 func TestARequestWaitsOnceForASlowStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := open(t, Config{Stored: func(ctx context.Context, _ string) (string, []string, error) {
+		r := open(t, Config{Stored: func(ctx context.Context, _ string) (Record, error) {
 			select {
 			case <-ctx.Done():
-				return "", nil, ctx.Err()
+				return Record{}, ctx.Err()
 			case <-time.After(time.Second):
-				return "u", []string{"g"}, nil
+				return Record{Owner: "u", Guests: []string{"g"}}, nil
 			}
 		}})
 		began := time.Now()
 		r.TryLoad(t.Context(), "u")
-		if id := r.StableIfKnown(t.Context(), "u"); id != "" || time.Since(began) != loadTimeout {
+		if id := stableIfKnown(t, r, "u"); id != "" || time.Since(began) != loadTimeout {
 			t.Errorf("%q after %v", id, time.Since(began))
 		}
-		if id, err := r.Stable(t.Context(), "u"); id != "g" {
+		if id, err := stable(t, r, "u"); id != "g" {
 			t.Errorf("a caller who needs the id gets %q, %v", id, err)
 		}
 	})
@@ -154,11 +157,11 @@ func TestARequestWaitsOnceForASlowStore(t *testing.T) {
 func TestADistantStoreGetsMoreTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := open(t, Config{Allowance: func() time.Duration { return time.Second },
-			Stored: func(ctx context.Context, _ string) (string, []string, error) {
+			Stored: func(ctx context.Context, _ string) (Record, error) {
 				time.Sleep(time.Second)
-				return "u", []string{"g"}, ctx.Err()
+				return Record{Owner: "u", Guests: []string{"g"}}, ctx.Err()
 			}})
-		if id := r.StableIfKnown(t.Context(), "u"); id != "g" {
+		if id := stableIfKnown(t, r, "u"); id != "g" {
 			t.Errorf("stable id %q", id)
 		}
 	})
@@ -169,7 +172,7 @@ func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 	const missed = 10
 	stayed, returned := open(t, Config{}), open(t, Config{})
 	for i := range maxLinks + missed {
-		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i), 0, 0}
+		l := Link{fmt.Sprint("g", i), fmt.Sprint("u", i), true, int64(i), 0, 0, ""}
 		if stayed.table.add(l); i < maxLinks {
 			returned.table.add(l)
 		}
@@ -201,19 +204,19 @@ func TestOldLinksDoNotPushOutNewOnes(t *testing.T) {
 
 func TestTheStoreSaysWhichGuestWasFirst(t *testing.T) {
 	var down error
-	r := open(t, Config{Stored: func(context.Context, string) (string, []string, error) {
-		return "u", []string{"first", "g39"}, down
+	r := open(t, Config{Stored: func(context.Context, string) (Record, error) {
+		return Record{Owner: "u", Guests: []string{"first", "g39"}}, down
 	}})
 	for i := range 40 { // the link of the first has been dropped
 		r.Link(t.Context(), fmt.Sprint("g", i), "u", true)
 	}
 	down = errors.New("down")
-	if id, err := r.Stable(t.Context(), "u"); err == nil || r.StableIfKnown(t.Context(), "u") != "" {
+	if id, err := stable(t, r, "u"); err == nil || stableIfKnown(t, r, "u") != "" {
 		t.Errorf("a guess: %s", id)
 	}
 	down = nil
 	for _, player := range []string{"u", "g3", "first"} {
-		if id, err := r.Stable(t.Context(), player); id != "first" {
+		if id, err := stable(t, r, player); id != "first" {
 			t.Errorf("the stable id of %s is %q: %v", player, id, err)
 		}
 	}
@@ -222,7 +225,7 @@ func TestTheStoreSaysWhichGuestWasFirst(t *testing.T) {
 	for i := range 40 {
 		other.Link(t.Context(), fmt.Sprint("h", i), "u", false)
 	}
-	if id, _ := other.Stable(t.Context(), "u"); id != "first" || !slices.Contains(other.IDs("u"), id) {
+	if id, _ := stable(t, other, "u"); id != "first" || !slices.Contains(other.IDs("u"), id) {
 		t.Errorf("another node has %s, and the ids %q", id, other.IDs("u"))
 	}
 }
@@ -249,11 +252,12 @@ func TestACutEndsAllLinksForGood(t *testing.T) {
 func TestLoadEndsLinksFromBeforeADeletion(t *testing.T) {
 	deleted := time.Now()
 	r := open(t, Config{
-		Stored:  func(_ context.Context, player string) (string, []string, error) { return player, nil, nil },
+		Stored:  func(_ context.Context, player string) (Record, error) { return Record{Owner: player}, nil },
 		Deleted: func(context.Context, string) (time.Time, error) { return deleted, nil },
 	})
 	before, after := deleted.Add(-time.Second).UnixNano(), deleted.Add(time.Second).UnixNano()
-	r.add([]Link{{"g1", "u", true, before, 0, 0}, {"g2", "u", false, before, 0, 0}, {"g3", "u", false, after, 0, 0}})
+	r.add([]Link{{"g1", "u", true, before, 0, 0, ""}, {"g2", "u", false, before, 0, 0, ""},
+		{"g3", "u", false, after, 0, 0, ""}})
 	r.TryLoad(t.Context(), "g1")
 	want(t, r.IDs("g1"), "g1")
 	r.TryLoad(t.Context(), "u")
@@ -262,11 +266,22 @@ func TestLoadEndsLinksFromBeforeADeletion(t *testing.T) {
 
 func TestAnAnswerFromBeforeADeletionBringsNoLinkBack(t *testing.T) {
 	var r *Registry
-	r = open(t, Config{Stored: func(ctx context.Context, _ string) (string, []string, error) {
+	r = open(t, Config{Stored: func(ctx context.Context, _ string) (Record, error) {
 		r.Cut(ctx, []string{"g", "u"})
-		return "u", []string{"g"}, nil
+		return Record{Owner: "u", Guests: []string{"g"}}, nil
 	}})
 	r.Link(t.Context(), "g", "u", true)
 	r.TryLoad(t.Context(), "u")
 	want(t, r.IDs("u"), "u")
+}
+
+// stable returns the id of an early account in a game that knows it by its first guest.
+func stable(t *testing.T, r *Registry, player string) (string, error) {
+	who, err := r.Identify(t.Context(), "town", player)
+	return who.InGame, err
+}
+
+func stableIfKnown(t *testing.T, r *Registry, player string) string {
+	who, _ := r.Identify(t.Context(), "duel", player)
+	return who.Stable
 }

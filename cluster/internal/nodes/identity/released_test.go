@@ -14,7 +14,7 @@ func TestReleasedFirstGuestsAndCuts(t *testing.T) {
 	}
 	r := open(t, cfg)
 	defer r.Close()
-	if id, err := r.Stable(t.Context(), "second"); id != "first" {
+	if id, err := stable(t, r, "second"); id != "first" {
 		t.Errorf("the stable id is %q: %v", id, err)
 	}
 	r.add([]Link{{Guest: "cut", Account: "deleted", Permanent: true, Time: 1}}) // from a node that missed the deletion

@@ -95,9 +95,11 @@ func (r *Registry) catchUp(links []Link) {
 	r.add(links)
 }
 
-// Run fetches the links that this node has missed, and rewrites the file after a disk error, until the node stops.
+// Run fetches the links that this node has missed, rewrites the file after a disk error, and records the games once the
+// upgrade is confirmed, until the node stops.
 func (r *Registry) Run() {
 	for {
+		_ = r.recordGames(r.cfg.Peers.Life()) // it is tried again
 		select {
 		case <-r.cfg.Peers.Life().Done():
 			return

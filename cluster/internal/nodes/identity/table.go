@@ -3,6 +3,7 @@ package identity
 import (
 	"cmp"
 	"slices"
+	"time"
 )
 
 // maxLinks bounds the links that a node remembers. Beyond it the oldest are dropped and counted; a store still has the
@@ -26,7 +27,13 @@ type Link struct {
 	First int64 `json:"first,omitempty"`
 	// Cuts counts the links of this guest that the deletion of an account has ended.
 	Cuts int `json:"cuts,omitempty"`
+
+	// ID is the id that an account has taken, in its link to itself. That is permanent once the player has had a seat.
+	ID string `json:"id,omitempty"`
 }
+
+// precedes reports whether a link is from before a time of the store.
+func (l Link) precedes(t time.Time) bool { return l.Time/int64(time.Millisecond) <= t.UnixMilli() }
 
 // cut returns the link that ends l for good. It is the same on every node.
 func (l Link) cut() Link { return Link{Guest: l.Guest, Time: l.Time + 1, Cuts: l.Cuts + 1} }
@@ -58,7 +65,8 @@ type table struct {
 // add reports whether a link has changed the table.
 func (t *table) add(l Link) bool {
 	old, known := t.byGuest[l.Guest]
-	if l.Guest == "" || l.Guest == l.Account || l.Permanent && l.Account == "" || known && !l.replaces(old) {
+	isValid := l.Guest != "" && (l.Guest == l.Account) == (l.ID != "") && (l.Account != "" || !l.Permanent)
+	if !isValid || known && !l.replaces(old) {
 		return false
 	}
 	if t.byGuest == nil {
@@ -66,7 +74,7 @@ func (t *table) add(l Link) bool {
 	}
 	t.remove(old)
 	t.log, t.byGuest[l.Guest] = append(t.log, l), l
-	if l.Account != "" {
+	if l.Account != "" && l.ID == "" {
 		t.byAccount[l.Account] = append(t.byAccount[l.Account], l.Guest)
 	}
 	if len(t.log) > maxLinks {
@@ -127,8 +135,10 @@ func (t *table) group(id, account string) []string {
 		}
 	}
 	if len(guests) > maxGuests {
-		if first := t.first(account).Guest; first != "" && !slices.Contains(ids, first) {
-			ids = append(ids, first)
+		for _, guest := range []string{t.first(account).Guest, t.byGuest[account].ID} {
+			if guest != "" && !slices.Contains(ids, guest) {
+				ids = append(ids, guest)
+			}
 		}
 	}
 	return ids

@@ -12,7 +12,7 @@ import (
 // checkInstance guards the match names PROVIDER:INSTANCE of each Discord provider. Only those who have signed in with
 // Discord, and are connected to that instance of the Activity, get a seat there. The usual name, discord, is guarded
 // also on a node that lacks the provider, as during the deploy that adds it.
-func (a *API) checkInstance(r *http.Request, v *Visit) error {
+func (a *API) checkInstance(r *http.Request, account string, v *Visit) error {
 	provider, instance, hasPrefix := strings.Cut(v.MatchName, ":")
 	app := a.cfg.Settings().activities[provider]
 	switch {
@@ -23,14 +23,14 @@ func (a *API) checkInstance(r *http.Request, v *Visit) error {
 	case !v.Account:
 		return httpapi.NewProblem(http.StatusForbidden, "account-required", "sign in with Discord to enter this match")
 	}
-	err := a.askDiscord(r, func() error { return app.CheckInstance(r.Context(), instance, v.Player.ID) })
+	err := a.askDiscord(r, func() error { return app.CheckInstance(r.Context(), instance, account) })
 	if err == nil || isProblem(err) {
 		return err
 	}
 	if errors.Is(err, signin.ErrUnavailable) {
 		return a.providerUnavailable(provider, err)
 	}
-	a.log.Info("seat in a Discord instance refused", "player", v.Player.ID, "err", err)
+	a.log.Info("seat in a Discord instance refused", "player", account, "err", err)
 	return httpapi.NewProblem(http.StatusForbidden, "refused", "join this Activity in Discord first")
 }
 

@@ -1,6 +1,7 @@
 package playerapi
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strings"
@@ -29,19 +30,18 @@ type identity struct {
 	Player string `json:"player_id"`
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
 
-	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+	StableID string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 }
 
 func (a *API) guest(r *http.Request, ask guestRequest) (out identity, err error) {
 	g := a.newGuest(ask.Name)
-	out.StableID = g.ID
+	out.Player, out.StableID = g.ID, g.ID
 	if bearer, _ := bearerToken(r); a.cfg.NoGuests || token.IsGuest(bearer) {
 		if g, err = a.identify(r, ask.Name); err != nil {
 			return out, err
 		}
-		out.StableID = a.cfg.Players.StableIfKnown(r.Context(), g.ID)
+		out.Player, out.StableID = a.idsIfKnown(r, g)
 	}
-	out.Player = g.ID
 	out.Token, err = a.signGuest(g)
 	return out, err
 }
@@ -56,7 +56,14 @@ func (a *API) signGuest(g token.Guest) (string, error) {
 	if g.Expiry.IsZero() || a.cfg.Players.Owner(g.ID) == g.ID {
 		g.Expiry = time.Now().Add(a.tokenLife(g.ID))
 	}
+	g.KnownAs = a.cfg.Players.KnownAs(g.ID, g.KnownAs)
 	return a.keys.SignGuest(g)
+}
+
+// idsIfKnown returns a player's id and stable id, for a caller who can do with the id in their token.
+func (a *API) idsIfKnown(r *http.Request, g token.Guest) (id, stable string) {
+	who, _ := a.cfg.Players.Identify(r.Context(), "", g.ID) // it is zero then
+	return cmp.Or(who.ID, g.ID), who.Stable
 }
 
 func (a *API) tokenLife(player string) time.Duration {
@@ -89,7 +96,7 @@ func (a *API) identify(r *http.Request, name string) (token.Guest, error) {
 		g.Name = a.guestName(name)
 	}
 	if !a.isFarBack(r, g.ID) {
-		a.cfg.Players.TryLoad(r.Context(), g.ID)
+		a.cfg.Players.Recall(r.Context(), g.ID, g.KnownAs)
 	}
 	return g, nil
 }
@@ -113,7 +120,7 @@ func (a *API) bearerGuest(r *http.Request) (g token.Guest, found bool, err error
 	if g, err = a.keys.VerifyGuest(bearer, time.Now()); err != nil {
 		return g, false, ErrGuestToken
 	}
-	a.cfg.Players.TryLoad(r.Context(), g.ID)
+	a.cfg.Players.Recall(r.Context(), g.ID, g.KnownAs)
 	return g, true, nil
 }
 

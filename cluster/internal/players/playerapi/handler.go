@@ -56,12 +56,12 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 	if err != nil {
 		return Caller{}, err
 	}
-	stable, err := a.stableID(r, g.ID, a.usesStableIDs())
+	who, err := a.cfg.Players.Identify(r.Context(), "", a.cfg.Players.Owner(g.ID))
 	if err != nil {
 		return Caller{}, err
 	}
 	a.cfg.Progress.Introduce(r.Context(), g.ID)
-	return Caller{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), stable}, nil
+	return Caller{who.ID, g.Name, a.isAccount(g.ID), who.Stable}, nil
 }
 
 // ErrSaveHeld is what a player is told of a cluster.SaveHeldError.

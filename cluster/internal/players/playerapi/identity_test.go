@@ -258,7 +258,7 @@ func TestGuestOfAnAccountWithProgress(t *testing.T) {
 		if account := signIn(t, shared, "ada"); account.Kept || account.Name != "Countess" {
 			t.Errorf("account %+v", account)
 		}
-		wantMatches(t, shared, 2)
+		wantMatches(t, shared, 1) // the guest's seat stays theirs
 		wantMatches(t, &guest, 1)
 
 		play(guest.CreateRoom(ctx, client.RoomOptions{})) // after signing out

@@ -84,7 +84,14 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 	if m.Moved() {
 		return gotParty{}, vocab.ErrMoved
 	}
-	in.seat = m.SeatID(in.Entrant.Member.ID)
+	seatID := func(player string) string { // also that of a guest who has signed in, and kept their own progress
+		present := m.Info().Present
+		if k := a.cfg.Players.Index(present, player); k >= 0 {
+			return present[k]
+		}
+		return m.SeatID(player)
+	}
+	in.seat = seatID(in.Entrant.Member.ID)
 	if in.Queue == "" {
 		if id := a.parties.leave(in); id != "" {
 			return gotParty{}, a.cfg.Lobby.Remove(ctx, id)
@@ -92,7 +99,7 @@ func (a *API) handleParty(ctx context.Context, _ string, in askParty) (gotParty,
 		return gotParty{}, nil
 	}
 	i := m.Info()
-	if id := a.liveTicket(ctx, in, i.Roster, m.SeatID); id != "" {
+	if id := a.liveTicket(ctx, in, i.Roster, seatID); id != "" {
 		a.parties.leave(in)
 		return gotParty{Ticket: id}, nil
 	}

@@ -22,7 +22,7 @@ type Place struct {
 	Guest  string `json:"guest_token,omitempty" doc:"replaces the bearer token of the request"`
 	Code   string `json:"code,omitempty" doc:"if the match is a room"`
 
-	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+	StableID string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 
 	Spectator bool `json:"spectator,omitempty" doc:"the token is for watching"`
 
@@ -46,8 +46,8 @@ func (a *API) Place(r *http.Request, match string, p token.Player) (place Place,
 	if p.ID == "" {
 		g, found, err := a.bearerGuest(r)
 		if found {
-			p.ID, p.Name = g.ID, cmp.Or(p.Name, g.Name)
-			place.StableID = a.cfg.Players.StableIfKnown(r.Context(), g.ID)
+			p.ID, place.StableID = a.idsIfKnown(r, g)
+			p.Name = cmp.Or(p.Name, g.Name)
 			place.Guest, err = a.signGuest(g)
 		}
 		if err != nil {

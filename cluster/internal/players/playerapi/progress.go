@@ -69,7 +69,7 @@ type profile struct {
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
 	Saves   map[string][]byte  `json:"saves" doc:"by game"`
 
-	StableID string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+	StableID string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 }
 
 func (a *API) profile(r *http.Request, _ none) (profile, error) {
@@ -80,12 +80,12 @@ func (a *API) profile(r *http.Request, _ none) (profile, error) {
 	if a.cfg.Progress == nil {
 		return profile{}, errNoStore
 	}
-	stable, err := a.stableID(r, g.ID, a.usesStableIDs())
+	who, err := a.cfg.Players.Identify(r.Context(), "", a.cfg.Players.Owner(g.ID))
 	if err != nil {
 		return profile{}, err
 	}
 	p, err := a.cfg.Progress.Profile(r.Context(), g.ID)
-	return profile{a.cfg.Players.Owner(g.ID), g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves, stable}, err
+	return profile{who.ID, g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves, who.Stable}, err
 }
 
 func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {
@@ -96,7 +96,7 @@ func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {
 	case a.cfg.Progress == nil:
 		return none{}, errNoStore
 	}
-	if _, err := a.cfg.Players.Stable(r.Context(), g.ID); err != nil { // only the store may know of a link
+	if err := a.cfg.Players.Load(r.Context(), g.ID); err != nil { // only the store may know of a link
 		return none{}, err
 	}
 	if a.cfg.Players.Owner(g.ID) != g.ID {

@@ -275,10 +275,9 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	out.LineToken = a.ticketPosition(r, t, g.ID, m.ID)
 	switch t.State {
 	case matchmaker.Assigned:
-		def, _ := a.host.Games().Find(t.Game)
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
 		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
-		if m.ID == g.ID || !a.isAccount(g.ID) || def.StableIDs {
+		if m.ID == g.ID || !a.isAccount(g.ID) || !a.cfg.Players.SharesSeats(t.Game) {
 			g.Name = a.guestName(m.Name)
 			v.nameStays = !t.Polled // only players' own tickets have that
 		}

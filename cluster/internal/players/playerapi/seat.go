@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -31,6 +29,7 @@ type Visit struct {
 	Creates            bool
 	StableID           string
 
+	inGame    string // the id under which the player takes a seat
 	typedName string // that the request has, if it may rename a player who has a seat
 	nameStays bool   // a backend has chosen the name
 }
@@ -104,7 +103,7 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 		return Place{}, err
 	}
 	owner, _ := a.router.PlayedOn(rec)
-	place := Place{Match: p.Match, Game: v.Game, Player: g.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
+	place := Place{Match: p.Match, Game: v.Game, Player: v.Player.ID, StableID: v.StableID, Code: rooms.Code(p.Match)}
 	place.URL, _ = a.playersURL(owner, r) // the request's host has been checked
 	place.Spectator, place.Region = p.Spectator, a.regionOf(owner)
 	place.Renames = p.Renames
@@ -118,10 +117,7 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 // applicant must follow authorize.
 func (a *API) applicant(v *Visit) applicant {
 	def, _ := a.host.Games().Find(v.Game) // the match itself sees to a game that this node lacks
-	p, who := &v.Player, applicant{id: v.Player.ID, spectator: v.Player.Spectator}
-	if def.StableIDs {
-		who.id = v.StableID
-	}
+	p, who := &v.Player, applicant{id: v.inGame, spectator: v.Player.Spectator}
 	who.renames = def.Renames && !v.nameStays && !p.Spectator
 	if who.renames && token.CleanName(v.typedName) != "" {
 		who.newName = p.Name // as OnAuth has left it
@@ -132,27 +128,25 @@ func (a *API) applicant(v *Visit) applicant {
 	return who
 }
 
-// stableID returns a player's stable id. If that is not known, it fails if the id is needed, and else returns "".
-func (a *API) stableID(r *http.Request, player string, needed bool) (string, error) {
-	if _, known := bearerToken(r); !known && !a.isAccount(player) { // a new guest
-		return player, nil
+// setIDs fills in the ids of a visit.
+func (a *API) setIDs(r *http.Request, g token.Guest, v *Visit) error {
+	if _, known := bearerToken(r); !known { // a new guest
+		v.Player.ID, v.StableID = g.ID, g.ID
+		v.inGame = g.ID
+		return nil
 	}
-	if needed {
-		return a.cfg.Players.Stable(r.Context(), player)
-	}
-	return a.cfg.Players.StableIfKnown(r.Context(), player), nil
+	who, err := a.cfg.Players.Identify(r.Context(), v.Game, g.ID)
+	v.Player.ID, v.StableID = who.ID, who.Stable
+	v.inGame = who.InGame
+	return err
 }
 
-// usesStableIDs reports whether any game has them. A client takes a missing one for the player's id.
-func (a *API) usesStableIDs() bool {
-	return slices.ContainsFunc(a.host.Games(), func(def game.Def) bool { return def.StableIDs })
-}
-
-// authorize completes a visit, and applies bans and Config.OnAuth to it.
+// authorize completes a visit, and applies bans and Config.OnAuth to it. That of a sign-in already has the id.
 func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
-	v.Request, v.Player.ID, v.Player.Name, v.Account = r, g.ID, g.Name, a.isAccount(g.ID)
+	v.Request, v.Account = r, a.isAccount(g.ID)
+	v.Player.Name = g.Name
 	if a.isFarBack(r, g.ID) { // so identify has not loaded them
-		a.cfg.Players.TryLoad(r.Context(), g.ID)
+		a.cfg.Players.Recall(r.Context(), g.ID, g.KnownAs)
 	}
 	if err := a.checkBan(g.ID); err != nil {
 		return err
@@ -162,7 +156,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 			return err
 		}
 	}
-	if err := a.checkInstance(r, v); err != nil {
+	if err := a.checkInstance(r, g.ID, v); err != nil {
 		return err
 	}
 	if v.Action != "ticket" { // which may be from before the sign-in
@@ -174,9 +168,8 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 				err.Error()).RetryAfter(10*time.Second))
 		}
 	}
-	if v.Action != "signin" { // which may change it
-		def, _ := a.host.Games().Find(v.Game)
-		if v.StableID, err = a.stableID(r, g.ID, def.StableIDs); err != nil {
+	if v.Action != "signin" {
+		if err := a.setIDs(r, g, v); err != nil {
 			return err
 		}
 	}
@@ -194,7 +187,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 			"the player cannot be checked right now").
 			RetryAfter(time.Second)
 	}
-	if asked.Player.ID != g.ID {
+	if asked.Player.ID != v.Player.ID {
 		return errors.New("OnAuth must not change the player's id")
 	}
 	if err := host.CheckClaims(g.ID, admin.AnyJSON(asked.Player.Claims)); err != nil {

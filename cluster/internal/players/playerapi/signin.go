@@ -11,6 +11,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
+	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -30,7 +32,7 @@ type account struct {
 	Token  string `json:"token" doc:"the bearer token for all other calls"`
 	Kept   bool   `json:"kept" doc:"whether the calling guest and their progress now belong to the account"`
 
-	StableID    string `json:"stable_id,omitempty" doc:"the player's id that stays through a sign-in"`
+	StableID    string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 	AccessToken string `json:"access_token,omitempty" doc:"Discord's, for the authenticate command of its SDK"`
 
 	GuestOnly []string `json:"guest_only,omitempty" doc:"games in which the account does not get the guest's seats"`
@@ -85,27 +87,36 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	if err = a.checkBan(guest.ID); err != nil { // or signing in would end a ban
 		return out, err
 	}
+	if owner := a.cfg.Players.Owner(guest.ID); owner != guest.ID && owner != g.ID {
+		guest.ID, out.GuestOnly = "", a.guestOnly() // the guest belongs to another account
+	}
 	v := Visit{Action: "signin"}
+	if v.Player.ID, err = a.idAfterSignIn(ctx, guest.ID, g.ID); err != nil {
+		return out, err
+	}
 	if err = a.authorize(r, g, &v); err != nil {
 		return out, err
 	}
 	g.Name = v.Player.Name
-	if guest.ID != "" {
-		if out.Kept, err = a.link(ctx, guest.ID, g); err != nil {
-			return out, err
-		}
-		for _, def := range a.host.Games() {
-			if def.StableIDs && !out.Kept {
-				out.GuestOnly = append(out.GuestOnly, def.Name)
-			}
-		}
+	if a.cfg.Players.OneID() {
+		out.Kept, err = a.adopt(ctx, guest.ID, g)
+	} else if guest.ID != "" {
+		out.Kept, err = a.link(ctx, guest.ID, g)
 	} else if g.Name != cmp.Or(stored, defaultName) {
 		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
 	}
-	out.Player, out.Name, out.AccessToken = g.ID, g.Name, who.AccessToken
-	if out.StableID, err = a.stableID(r, g.ID, a.usesStableIDs()); err != nil {
+	if err != nil {
 		return out, err
 	}
+	if guest.ID != "" && !out.Kept {
+		out.GuestOnly = a.guestOnly()
+	}
+	ids, err := a.cfg.Players.Identify(ctx, "", g.ID)
+	if err != nil {
+		return out, err
+	}
+	out.Player, out.StableID = ids.ID, ids.Stable
+	out.Name, out.AccessToken = g.Name, who.AccessToken
 	a.cfg.Progress.Introduce(ctx, g.ID)
 	out.Token, err = a.signGuest(g)
 	return out, err
@@ -118,13 +129,60 @@ func (a *API) providerUnavailable(provider string, err error) error {
 		RetryAfter(time.Second)
 }
 
-// link makes a guest and an account one player. The link is permanent unless the account has progress of its own, in
+// guestOnly lists the games in which an account does not get the seats of a guest who keeps their own progress.
+func (a *API) guestOnly() (games []string) {
+	for _, def := range a.host.Games() {
+		if !a.cfg.Players.SharesSeats(def.Name) {
+			games = append(games, def.Name)
+		}
+	}
+	return games
+}
+
+// idAfterSignIn returns the id that a sign-in is going to give a player, if Config.OnAuth needs that. guest may be "".
+func (a *API) idAfterSignIn(ctx context.Context, guest, account string) (string, error) {
+	players := a.cfg.Players
+	if a.cfg.OnAuth == nil || !players.OneID() {
+		return account, nil
+	}
+	outcome, err := a.adoption(ctx, store.SignIn{Guest: guest, Account: account}, (*progress.Service).Adoption)
+	if err != nil || outcome.ID != "" {
+		return outcome.ID, err
+	}
+	who, err := players.Identify(ctx, "", account)
+	return who.ID, err
+}
+
+// adoption has the store decide a sign-in, or without one the node. That can also let a known account in during an
+// outage.
+func (a *API) adoption(ctx context.Context, in store.SignIn,
+	ask func(*progress.Service, context.Context, store.SignIn) (store.Adoption, error)) (store.Adoption, error) {
+	own := store.Adoption(a.cfg.Players.Adoption(in.Guest, in.Account))
+	if a.cfg.Progress == nil {
+		return own, nil
+	}
+	in.Seated = a.cfg.Players.HasBeenSeated(in.Account)
+	stored, err := ask(a.cfg.Progress, ctx, in)
+	if err != nil && (in.Seated || in.Guest == "" && a.cfg.Players.KnownAs(in.Account, "") != "") {
+		return own, nil
+	}
+	return stored, err
+}
+
+// adopt gives an account its id, and reports whether a guest now belongs to it. guest may be "".
+func (a *API) adopt(ctx context.Context, guest string, to token.Guest) (bool, error) {
+	in := store.SignIn{Guest: guest, Account: to.ID, Name: to.Name}
+	outcome, err := a.adoption(ctx, in, (*progress.Service).SignIn)
+	if err != nil {
+		return false, err
+	}
+	a.cfg.Players.Name(ctx, to.ID, outcome.ID, outcome.Seated)
+	return guest != "" && a.cfg.Players.Link(ctx, guest, to.ID, outcome.Moved), nil
+}
+
+// link is adopt until the upgrade is confirmed. The link is permanent unless the account has progress of its own, in
 // which case the guest keeps theirs.
 func (a *API) link(ctx context.Context, guest string, to token.Guest) (permanent bool, err error) {
-	if owner := a.cfg.Players.Owner(guest); owner != guest && owner != to.ID {
-		a.cfg.Progress.SetName(ctx, to.ID, to.Name)
-		return false, nil // the guest belongs to another account
-	}
 	if permanent = true; a.cfg.Progress != nil {
 		if permanent, err = a.cfg.Progress.Move(ctx, guest, to.ID, to.Name); err != nil {
 			return false, err

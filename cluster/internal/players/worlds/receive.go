@@ -56,7 +56,8 @@ func (s *Service) handleOffer(ctx context.Context, _ string, in offerRequest) (o
 	if err != nil {
 		return out, err
 	}
-	for i := 0; i < len(x.Players) && m.Config().Game.StableIDs; i++ {
+	// The ids of seats are the same in all games, except for early accounts.
+	for i := 0; i < len(x.Players) && s.cfg.Host.Players().UsesFirstGuest(m.Config().Game.Name); i++ {
 		if x.Players[i].ID, err = m.EntryID(ctx, x.Players[i].ID); err != nil {
 			return out, err
 		}

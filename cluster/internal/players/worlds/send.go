@@ -144,8 +144,8 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	if err == nil && !x.AcceptedBy(&def) {
 		err = fmt.Errorf("game %s accepts no transfer %s", def.Name, x.Kind)
 	}
-	if err == nil && def.StableIDs {
-		err = s.identify(ctx, x)
+	if err == nil && s.cfg.Host.Players().UsesFirstGuest(def.Name) {
+		err = s.identify(ctx, def.Name, x)
 	}
 	if err != nil {
 		return nil, refusal(err)
@@ -170,12 +170,12 @@ func (s *Service) find(ctx context.Context, m *host.Match, x *loop.Transfer, tic
 	return target.Reply(), nil
 }
 
-// identify makes sure that the receiver of a transfer can know the stable ids of its players. It can no longer refuse
+// identify makes sure that the receiver of a transfer can know the ids of its players. It can no longer refuse
 // once it may have accepted an earlier offer.
-func (s *Service) identify(ctx context.Context, x *loop.Transfer) error {
+func (s *Service) identify(ctx context.Context, game string, x *loop.Transfer) error {
 	return retry(ctx, transient, func() error {
 		for _, p := range x.Players {
-			if _, err := s.cfg.Host.Players().Stable(ctx, p.ID); err != nil {
+			if _, err := s.cfg.Host.Players().Identify(ctx, game, p.ID); err != nil {
 				return err
 			}
 		}

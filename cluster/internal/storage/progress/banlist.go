@@ -50,7 +50,7 @@ func (s *Service) listBans(c *admin.Call, in listBansIn) (banPage, error) {
 		return err
 	})
 	for _, id := range ids {
-		page.Bans = append(page.Bans, listedBan{id, names[id], bans[id]})
+		page.Bans = append(page.Bans, listedBan{cmp.Or(s.players.KnownAs(id, ""), id), names[id], bans[id]})
 	}
 	return page, err
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/game"
 )
 
 const (
@@ -99,7 +98,7 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 				return err
 			}
 			all := append(slices.Clone(out.Entries), *out.Me)
-			err = s.setStableIDs(ctx, all)
+			err = s.identify(ctx, all)
 			out.Me = &all[copy(out.Entries, all)]
 			return err
 		})
@@ -109,19 +108,22 @@ func (s *Service) Board(ctx context.Context, q BoardQuery) (out BoardPage, err e
 		out.Entries, out.Next, err = slices.Clone(p.entries), p.next, p.err
 	}
 	for i, e := range out.Entries {
-		if e.Private && q.Stranger && !settings.Public && e.Player != owner {
+		if e.Private && q.Stranger && !settings.Public && (out.Me == nil || e.Player != out.Me.Player) {
 			out.Entries[i].Player, out.Entries[i].StableID, out.Entries[i].Name = "", "", ""
 		}
 	}
 	return out, err
 }
 
-// setStableIDs is a query, if any game has stable ids.
-func (s *Service) setStableIDs(ctx context.Context, entries []store.Entry) error {
-	if !slices.ContainsFunc(s.host.Games(), func(def game.Def) bool { return def.StableIDs }) {
-		return nil
+// identify gives entries the ids by which their players are known. That is a query if players can sign in.
+func (s *Service) identify(ctx context.Context, entries []store.Entry) error {
+	if s.players.Enabled() {
+		return s.DB.Store.Identify(ctx, entries, s.players.UsesFirstGuest(""))
 	}
-	return s.DB.Store.SetStableIDs(ctx, entries)
+	for i, e := range entries {
+		entries[i].StableID = e.Player
+	}
+	return nil
 }
 
 // page returns a page that must not be changed.
@@ -131,7 +133,7 @@ func (s *Service) page(ctx context.Context, board store.Board, after string, lim
 			if p.entries, p.next, err = s.DB.Store.Board(ctx, board, after, limit); err != nil {
 				return err
 			}
-			return s.setStableIDs(ctx, p.entries)
+			return s.identify(ctx, p.entries)
 		})
 		return p
 	}

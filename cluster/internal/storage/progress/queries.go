@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
@@ -58,18 +59,61 @@ func (s *Service) Move(ctx context.Context, guest, account, name string) (moved 
 	return moved, err
 }
 
-// Guests is identity.Config.Stored.
-func (s *Service) Guests(ctx context.Context, player string) (string, []string, error) {
-	var account string
-	var guests []string
+// SignIn is store.Store.SignIn.
+func (s *Service) SignIn(ctx context.Context, in store.SignIn) (a store.Adoption, err error) {
+	err = s.DB.Write(ctx, func(ctx context.Context) (err error) {
+		a, err = s.DB.Store.SignIn(ctx, in)
+		return err
+	})
+	return a, err
+}
+
+// Adoption is store.Store.Adoption.
+func (s *Service) Adoption(ctx context.Context, in store.SignIn) (a store.Adoption, err error) {
+	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		a, err = s.DB.Store.Adoption(ctx, in)
+		return err
+	})
+	return a, err
+}
+
+// Identity is identity.Config.Stored.
+func (s *Service) Identity(ctx context.Context, player string) (identity.Record, error) {
+	var x store.Identity
 	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
-		account, guests, err = s.DB.Store.Guests(ctx, player)
+		x, err = s.DB.Store.Identity(ctx, player)
 		return err
 	})
 	if err != nil {
-		return "", nil, err
+		return identity.Record{}, err
 	}
-	return account, guests, nil
+	return identity.Record(x), nil
+}
+
+// Settle is identity.Config.Settle.
+func (s *Service) Settle(ctx context.Context, player, id string, seated bool) (string, error) {
+	var knownAs string
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		knownAs, err = s.DB.Store.Settle(ctx, player, id, seated)
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	return knownAs, nil
+}
+
+// RecordGames is identity.Config.RecordGames.
+func (s *Service) RecordGames(ctx context.Context, games map[string]bool) (map[string]bool, error) {
+	var recorded map[string]bool
+	err := s.DB.Briefly(ctx, func(ctx context.Context) (err error) {
+		recorded, err = s.DB.Store.RecordGames(ctx, games)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return recorded, nil
 }
 
 // DeletedAt is identity.Config.Deleted.

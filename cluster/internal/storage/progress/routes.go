@@ -64,34 +64,38 @@ type playerRecord struct {
 	Grants  []grantRecord         `json:"grants,omitempty" doc:"up to 1,000 that wait, oldest first; not in a search"`
 	Places  []place               `json:"places" doc:"the same matches, described"`
 
-	StableID  string        `json:"stable_id" doc:"the id by which games with stable ids know the player"`
+	StableID  string        `json:"stable_id" doc:"the same as player_id, except for an account of an earlier release"`
 	Delivered []grantRecord `json:"delivered_grants,omitempty" doc:"the latest 100 within 30 days; not in a search"`
 }
 
 // getPlayer includes what running matches have not written yet.
 func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err error) {
 	if out, err = s.playerRecord(c, in.ID, true); err == nil {
-		out.Grants, err = s.listGrants(c, out.ID, s.DB.Store.GrantsOf)
+		out.Grants, err = s.listGrants(c, s.players.Owner(in.ID), s.DB.Store.GrantsOf)
 	}
 	if err == nil {
-		out.Delivered, err = s.listGrants(c, out.ID, s.DB.Store.DeliveredTo)
+		out.Delivered, err = s.listGrants(c, s.players.Owner(in.ID), s.DB.Store.DeliveredTo)
 	}
 	return out, err
 }
 
 func (s *Service) playerRecord(ctx context.Context, player string, flush bool) (playerRecord, error) {
-	stable, err := s.players.Stable(ctx, player)
-	if err != nil {
+	if err := s.players.Load(ctx, player); err != nil {
 		return playerRecord{}, err
 	}
 	player = s.players.Owner(player)
+	who, err := s.players.Identify(ctx, "", player)
+	if err != nil {
+		return playerRecord{}, err
+	}
 	places := s.places(ctx, player)
 	if flush {
 		s.flushSeats(ctx, player, places)
 	}
 	p, err := s.Profile(ctx, player)
-	out := playerRecord{ID: player, StableID: stable, Name: p.Name, Seen: p.Seen, Scores: p.Scores, Ratings: p.Ratings,
-		Saves: map[string]string{}, Matches: []string{}, Records: map[string]saveRecord{}, Places: places}
+	out := playerRecord{ID: who.ID, StableID: who.Stable, Name: p.Name, Seen: p.Seen, Scores: p.Scores,
+		Ratings: p.Ratings, Saves: map[string]string{}, Matches: []string{}, Records: map[string]saveRecord{},
+		Places: places}
 	if err != nil {
 		return out, err
 	}

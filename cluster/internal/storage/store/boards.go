@@ -29,7 +29,7 @@ type Entry struct {
 	Rounds  int64  `json:"rounds" doc:"that have counted for this entry"`
 	Private bool   `json:"private,omitempty" doc:"a backend's player; strangers get an empty id and name"`
 
-	StableID string `json:"stable_id,omitempty" doc:"the player's stable id, if a game has Def.StableIDs"`
+	StableID string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 }
 
 // IsPublicID reports whether an id has the form of those that the server gives to guests and accounts. A backend has

@@ -37,8 +37,8 @@ func TestDeletedStaysDeleted(t *testing.T) {
 		}
 
 		check(t, s.Return(ctx, Visit{"g", "m2", 3, time.Now()}))
-		if owner, _, err := s.Guests(ctx, "g"); owner != "g" {
-			t.Errorf("the guest belongs to %q again: %v", owner, err)
+		if x, err := s.Identity(ctx, "g"); x.Owner != "g" {
+			t.Errorf("the guest belongs to %q again: %v", x.Owner, err)
 		}
 		_, err = s.Move(ctx, "g", "u", "")
 		check(t, err)

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -43,13 +42,6 @@ func (s *Store) Profile(ctx context.Context, player string) (Profile, error) {
 			save.after(&key), func() { p.Saves[key] = save.stored().Data })
 	})
 	return p, err
-}
-
-// Guests returns the player who has the progress of an id, and guests whose progress has moved there: the first one,
-// and then the latest.
-func (s *Store) Guests(ctx context.Context, player string) (owner string, guests []string, err error) {
-	err = s.view(ctx, func(c *conn) { owner, guests = c.guests(player) })
-	return owner, guests, err
 }
 
 // ownerOfFirst is the id that has the progress of the player in a statement's first parameter.
@@ -103,20 +95,28 @@ func (s *Store) Move(ctx context.Context, guest, account, name string) (moved bo
 			moved = owner == account
 			return
 		}
-		if c.row(`SELECT 1 FROM overtime_scores WHERE player = $1
-			UNION ALL SELECT 1 FROM overtime_saves WHERE player = $1 AND length(data) > 0`, []any{account}, new(int)) ||
-			c.holdsAnySave(account) {
-			return
+		if !c.hasProgress(account) {
+			c.moveProgress(guest, account)
+			moved = c.err == nil
 		}
-		c.yieldSaves(account, guest)
-		c.exec(`DELETE FROM overtime_ratings WHERE player = $1`, account)
-		for _, table := range progressTables {
-			c.exec(`UPDATE `+table+` SET player = $2 WHERE player = $1`, guest, account)
-		}
-		c.exec(linkGuest+`, name = '' WHERE id = $1`, guest, account)
-		moved = c.err == nil
 	})
 	return moved, err
+}
+
+func (c *conn) hasProgress(player string) bool {
+	return c.row(`SELECT 1 FROM overtime_scores WHERE player = $1
+		UNION ALL SELECT 1 FROM overtime_saves WHERE player = $1 AND length(data) > 0`, []any{player}, new(int)) ||
+		c.holdsAnySave(player)
+}
+
+// moveProgress needs the locks of both players.
+func (c *conn) moveProgress(guest, account string) {
+	c.yieldSaves(account, guest)
+	c.exec(`DELETE FROM overtime_ratings WHERE player = $1`, account)
+	for _, table := range progressTables {
+		c.exec(`UPDATE `+table+` SET player = $2 WHERE player = $1`, guest, account)
+	}
+	c.exec(linkGuest+`, name = '' WHERE id = $1`, guest, account)
 }
 
 // Ban keeps a player out.
@@ -175,25 +175,4 @@ func (s *Store) Bans(ctx context.Context, known int64) (bans map[string]Ban, ver
 		})
 	})
 	return bans, version, err
-}
-
-// SetStableIDs fills in the stable ids of some entries: that of the first guest, or else the player's own.
-func (s *Store) SetStableIDs(ctx context.Context, entries []Entry) error {
-	if len(entries) == 0 {
-		return nil
-	}
-	ids, first := padded(entries), map[string]string{}
-	for i, e := range ids {
-		ids[i] = e.(Entry).Player
-	}
-	err := s.view(ctx, func(c *conn) {
-		var account, guest string
-		c.each(`SELECT moved_to, id FROM overtime_players WHERE moved_to <> ''
-			AND moved_to IN (`+parameters(1, len(ids))+`) ORDER BY move_number DESC, id DESC`, ids,
-			[]any{&account, &guest}, func() { first[account] = guest })
-	})
-	for i, e := range entries {
-		entries[i].StableID = cmp.Or(first[e.Player], e.Player)
-	}
-	return err
 }

@@ -13,7 +13,8 @@ func TestTheFirstGuestStaysFirst(t *testing.T) {
 			check(t, err)
 		}
 		for _, id := range []string{"u", "g99", "g98", "g60"} {
-			owner, guests, err := s.Guests(t.Context(), id)
+			x, err := s.Identity(t.Context(), id)
+			owner, guests := x.Owner, x.Guests
 			check(t, err)
 			if owner != "u" || guests[0] != "g99" || id != "u" && !slices.Contains(guests, id) {
 				t.Errorf("%s belongs to %s, with the guests %q", id, owner, guests)

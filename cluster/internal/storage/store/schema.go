@@ -152,7 +152,10 @@ var migrations = []string{`
 	`CREATE TABLE overtime_failed_rounds (
 		match_id TEXT NOT NULL, round BIGINT NOT NULL, due BIGINT NOT NULL, report BYTEA NOT NULL,
 		PRIMARY KEY (match_id, round));
-	CREATE INDEX overtime_failed_rounds_due ON overtime_failed_rounds (due)`,
+	CREATE INDEX overtime_failed_rounds_due ON overtime_failed_rounds (due);
+	ALTER TABLE overtime_players ADD COLUMN known_as TEXT NOT NULL DEFAULT '';
+	ALTER TABLE overtime_players ADD COLUMN seatless BIGINT NOT NULL DEFAULT 0;
+	CREATE TABLE overtime_game_ids (game TEXT PRIMARY KEY, by_guest BIGINT NOT NULL)`,
 }
 
 type table struct {
@@ -163,7 +166,7 @@ type table struct {
 
 // tables lists all that Export writes, and that a node needs privileges for.
 var tables = []table{
-	{"overtime_players", 1, "id, name, seen, moved_to, private_name, move_number"},
+	{"overtime_players", 1, "id, name, seen, moved_to, private_name, move_number, known_as, seatless"},
 	{"overtime_applied", 1, "match_id, round, applied"},
 	{"overtime_scores", 1, "player, board, points, rounds, reached, private"},
 	{"overtime_ratings", 1, "player, queue, mu, sigma, rounds"},
@@ -192,6 +195,7 @@ var tables = []table{
 	{"overtime_reports", 6, reportColumns + ", player_hash, diagnostics, closed"},
 	{"overtime_audit", 8, auditColumns + ", player_hash"},
 	{"overtime_failed_rounds", 10, "match_id, round, due, report"},
+	{"overtime_game_ids", 10, "game, by_guest"},
 }
 
 // tablesOf returns the tables that a schema has.

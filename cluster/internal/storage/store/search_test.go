@@ -30,7 +30,7 @@ func TestStableIDsOfEntries(t *testing.T) {
 			c.exec(`UPDATE overtime_players SET moved_to = 'account'`)
 		}))
 		entries := []Entry{{Player: "account"}, {Player: "other"}}
-		check(t, s.SetStableIDs(t.Context(), entries))
+		check(t, s.Identify(t.Context(), entries, false))
 		if entries[0].StableID != "guest" || entries[1].StableID != "other" {
 			t.Errorf("%+v", entries)
 		}

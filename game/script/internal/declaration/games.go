@@ -36,7 +36,7 @@ func ParseAll(text []byte) (games []*Game, err error) {
 		}
 		g.Index, games = i, append(games, g)
 	}
-	// A world stores ids. It exchanges them with the other games, so those must have the same ones.
+	// Earlier releases had this default, and their accounts keep their ids.
 	if slices.ContainsFunc(games, func(g *Game) bool { return g.Def.Worlds }) {
 		for _, g := range games {
 			g.Def.StableIDs = g.Def.StableIDs || !g.choosesIDs
@@ -58,8 +58,6 @@ func (g *Game) checkWorld() error {
 	case !g.Def.Worlds:
 	case !slices.ContainsFunc(g.Handlers, func(h Handler) bool { return h.Role == Named }):
 		return errors.New("def.worlds needs named in the rules, which says which names exist")
-	case g.choosesIDs && !g.Def.StableIDs:
-		return errors.New("a world always has stable ids; remove stableIDs from def")
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ class Entry:
 	var rank: int
 	## The player's id.
 	var player_id: String
-	## The player's [member OvertimeProfile.stable_id], if a game of the server has stable ids.
+	## The player's [member OvertimeProfile.stable_id].
 	var stable_id: String
 	## Chosen by the player: show it without BBCode.
 	var name: String

@@ -4,7 +4,7 @@ extends OvertimeResult
 
 ## The player's id.
 var player_id: String
-## An id that stays the same when a guest signs in. Name what the player owns after it, such as their world.
+## The player's id, except for an account of an earlier release.
 var stable_id: String
 ## The name that other players see.
 var name: String

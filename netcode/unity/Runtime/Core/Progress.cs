@@ -23,7 +23,7 @@ namespace Overtime
         /// <summary>The player's id. Empty, as is the name, for a backend's player who is not public.</summary>
         public string PlayerId { get; }
 
-        /// <summary>The player's <see cref="Profile.StableId"/>, if a game of the server has stable ids.</summary>
+        /// <summary>The player's <see cref="Profile.StableId"/>.</summary>
         public string StableId { get; }
 
         /// <summary>Chosen by the player: show it without rich text.</summary>
@@ -109,7 +109,7 @@ namespace Overtime
         /// <summary>The player's id.</summary>
         public string PlayerId { get; }
 
-        /// <summary>An id that stays the same when a guest signs in. Name what the player owns after it.</summary>
+        /// <summary>The player's id, except for an account of an earlier release.</summary>
         public string StableId { get; }
 
         /// <summary>The name that other players see.</summary>

@@ -22,7 +22,8 @@ func (r *playersRun) check() {
 		}
 		r.checkProgress("stored for "+p.name, r.stored(p), p)
 		if p.best > 0 && !p.person().banned {
-			all, public = append(all, fmt.Sprint(p.name, "=", p.best)), append(public, fmt.Sprint("=", p.best))
+			all = append(all, fmt.Sprint(r.model.known(p).name, "=", p.best))
+			public = append(public, fmt.Sprint("=", p.best))
 			if p.public {
 				public[len(public)-1] = all[len(all)-1]
 			}

@@ -27,7 +27,8 @@ func TestSimPlayers(t *testing.T) {
 		name       string
 		nodes      int
 		few, share uint64 // runs by default, and the seeds of -simseeds for each run
-	}{{"single", 1, 10, 2}, {"cluster", 3, 2, 8}} {
+		options    []func(*playersRun)
+	}{{"single", 1, 7, 2, nil}, {"cluster", 3, 2, 8, nil}, {"unconfirmed", 1, 3, 8, []func(*playersRun){unconfirmed}}} {
 		t.Run(c.name, func(t *testing.T) {
 			runs := c.few
 			if *simtest.SeedCount > 0 {
@@ -42,7 +43,7 @@ func TestSimPlayers(t *testing.T) {
 			rapid.Check(t, func(rt *rapid.T) {
 				script := drawScript(rt)
 				if failure == "" || len(script) < len(failed) || !slices.Equal(script[:len(failed)], failed) {
-					steps, text := runPlayers(t, c.nodes, script)
+					steps, text := runPlayers(t, c.nodes, script, c.options...)
 					if text == "" {
 						return
 					}
@@ -54,6 +55,9 @@ func TestSimPlayers(t *testing.T) {
 	}
 }
 
+// unconfirmed gives a run the previous release's rules for a sign-in.
+func unconfirmed(r *playersRun) { r.model.oneID = false }
+
 // TestSimPlayerScripts has the scripts with which TestSimPlayers has found faults, and some for each way into a second
 // match.
 func TestSimPlayerScripts(t *testing.T) {
@@ -61,7 +65,8 @@ func TestSimPlayerScripts(t *testing.T) {
 		t.Skip("long simulation: make test-sim")
 	}
 	const (
-		// Only a sign-in gives a player two seats with one save. The later one, of tab 1, has the lease.
+		// Only a sign-in before the confirmation gives a player two seats with one save. The later one, of tab 1,
+		// has the lease.
 		twoSeats = "secondDevice 0 0; quickplay 0 0; room 1 0; signIn 1 0; "
 		duel     = "queue 0 0; queue 1 0; "
 	)
@@ -69,6 +74,8 @@ func TestSimPlayerScripts(t *testing.T) {
 		{"a second tab takes the save from the first",
 			"secondDevice 0 0; secondDevice 1 0; room 0 0; save 0 0; quickplay 1 0; save 1 0; reconnect 0 0; save 0 0"},
 		{"a new match removes the player from both seats of a sign-in", twoSeats + "backend 0 1; save 0 0"},
+		{"a sign-in leaves a seated guest their save",
+			"secondDevice 0 0; room 0 0; quickplay 1 0; signIn 1 0; save 1 0; save 0 0; wait 0 0"},
 		{"a guest with a save of their own keeps their seat",
 			"signIn 0 0; room 0 0; save 0 0; room 1 0; save 1 0; signIn 1 0; quickplay 0 0; save 1 0; save 0 0"},
 		{"a duel keeps its players until one has left",
@@ -121,8 +128,12 @@ func TestSimPlayerScripts(t *testing.T) {
 		{"an outdated seat cannot undo a save", twoSeats + "join 1 0; join 1 1; save 1 0; join 1 0; save 1 0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			var options []func(*playersRun)
+			if strings.HasPrefix(c.script, twoSeats) {
+				options = append(options, unconfirmed)
+			}
 			for _, nodes := range []int{1, 3} {
-				if _, failure := runPlayers(t, nodes, strings.Split(c.script, "; ")); failure != "" {
+				if _, failure := runPlayers(t, nodes, strings.Split(c.script, "; "), options...); failure != "" {
 					t.Errorf("%d nodes: %s", nodes, failure)
 				}
 			}
@@ -187,7 +198,7 @@ func runPlayers(t *testing.T, nodes int, script []string, options ...func(*playe
 		ctx, cancel := context.WithCancel(context.Background())
 		r := &playersRun{
 			DiskWorld: &simtest.DiskWorld{World: w}, ctx: ctx,
-			ids: map[*modelPlayer]string{}, places: map[*modelMatch]client.Place{},
+			ids: map[*modelPlayer]string{}, places: map[*modelMatch]client.Place{}, model: playersModel{oneID: true},
 		}
 		defer func() {
 			cancel()

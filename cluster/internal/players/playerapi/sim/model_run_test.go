@@ -22,6 +22,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simnet"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/schema"
 )
@@ -125,6 +126,9 @@ func (r *playersRun) startNodes(nodes int) {
 	r.Adjust = func(c *cluster.Config) {
 		c.Games[0], c.Players, c.Queues, c.Store, nodetest.Env(c).SharedFile = puppetGame(), players, queues, address,
 			true
+		if !r.model.oneID {
+			c.ConfirmFormat = int(journal.Previous)
+		}
 		c.Games[0].LargeSaves = r.padding != ""
 		c.Webhook, c.SeatHold, c.PlayerRate, c.AdminRate = cluster.Webhook{}, time.Hour, 1000, 1000
 		c.SignIn = map[string]cluster.SignIn{"test": func(ctx context.Context, token string) (cluster.Account, error) {

@@ -113,9 +113,16 @@ func (r *playersRun) signIn(d *playersTab, n int) bool {
 		Token string
 	}
 	problem := r.ask(d, "POST /v1/signin", in, &got)
-	kept, refusal := r.model.signIn(d.modelDevice, account)
+	isFirst, guest := r.ids[account] == "", d.player
+	wasMerged := guest != nil && guest.merged
+	kept, refusal := r.model.signIn(d.modelDevice, account, !isFirst && !got.Kept)
 	if r.want("sign-in", problem, refusal); refusal == "" {
-		r.ids[account], d.guestToken = got.Player, d.token.Swap(got.Token).(string)
+		bearer, _ := r.Keys.VerifyGuest(got.Token, time.Now()) // or no id is right
+		r.ids[account], d.guestToken = bearer.ID, d.token.Swap(got.Token).(string)
+		if r.model.oneID && kept && !wasMerged && (isFirst || guest.seated || got.Player == r.ids[guest]) {
+			account.knownAs = guest
+		}
+		r.want("id", got.Player, r.ids[r.model.known(account)])
 		r.want("kept", got.Kept, kept)
 		r.want("name", got.Name, account.name)
 		r.mergeTickets(account)
@@ -257,7 +264,7 @@ func (r *playersRun) quickplay(d *playersTab, _ int) bool {
 	}
 	r.want("quickplay leads back to a seat", r.model.seatOf(chosen, d.player) != nil, seated)
 	r.want("refusal of the match that quickplay chose", r.model.admits(chosen, d.player, false), "")
-	r.enter(d, oldPlace{place, chosen, d.player})
+	r.enter(d, oldPlace{place, chosen, r.model.known(d.player)})
 	return true
 }
 
@@ -266,7 +273,8 @@ func (r *playersRun) room(d *playersTab, _ int) bool {
 		return false
 	}
 	if place, ok := r.askPlace(d, nil, "POST /v1/rooms", map[string]int{"seats": modelRoomSeats}); ok {
-		r.enter(d, oldPlace{place, r.newMatch("room", modelMatch{size: modelRoomSeats, room: true}, place), d.player})
+		r.enter(d, oldPlace{place, r.newMatch("room", modelMatch{size: modelRoomSeats, room: true}, place),
+			r.model.known(d.player)})
 	}
 	return true
 }
@@ -283,7 +291,7 @@ func (r *playersRun) join(d *playersTab, n int) bool {
 		in = map[string]string{"code": code}
 	}
 	if place, ok := r.askPlace(d, x, "POST /v1/join", in); ok {
-		r.enter(d, oldPlace{place, x, d.player})
+		r.enter(d, oldPlace{place, x, r.model.known(d.player)})
 	}
 	return true
 }
@@ -299,7 +307,7 @@ func (r *playersRun) backend(d *playersTab, n int) bool {
 	}
 	x, p := r.model.matches[i], r.member
 	if n%2 == 1 {
-		p = d.player
+		p = r.model.known(d.player)
 	}
 	var got struct{ Tokens map[string]string }
 	in := map[string]any{"players": []any{map[string]string{"id": r.ids[p], "name": realName + p.name}}}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -21,6 +22,10 @@ type modelPlayer struct {
 	merged  bool         // the account has taken over the guest's progress, for good
 	banned  bool
 	named   bool // the store has the account's name
+
+	// These are for a cluster in which a player has one id.
+	knownAs *modelPlayer // the guest whose id the account has taken
+	seated  bool         // they have had a seat
 	modelProgress
 }
 
@@ -45,6 +50,19 @@ func (p *modelPlayer) owner() *modelPlayer {
 
 // has reports whether the seats, tickets and kicks of q are those of p.
 func (p *modelPlayer) has(q *modelPlayer) bool { return p.owner() == q || p.owner() == q.account }
+
+// owns is has for seats and tickets, which a guest who keeps their progress also keeps if a player has one id.
+func (m *playersModel) owns(p, q *modelPlayer) bool {
+	return p.has(q) && (!m.oneID || p.owner() == q.owner())
+}
+
+// known returns whose id p takes a seat under.
+func (m *playersModel) known(p *modelPlayer) *modelPlayer {
+	if !m.oneID {
+		return p
+	}
+	return cmp.Or(p.owner().knownAs, p.owner())
+}
 
 // person returns whom a ban of p applies to.
 func (p *modelPlayer) person() *modelPlayer {
@@ -89,7 +107,7 @@ func (m *playersModel) seatOf(x *modelMatch, p *modelPlayer) *modelSeat {
 	slices.Reverse(guests)
 	for _, id := range append([]*modelPlayer{p, p.owner()}, guests...) {
 		for _, s := range x.taken() {
-			if s.player == id && p.has(id) {
+			if s.player == id && m.owns(p, id) {
 				return s
 			}
 		}
@@ -111,6 +129,7 @@ type modelDevice struct {
 }
 
 type playersModel struct {
+	oneID   bool // the upgrade is confirmed
 	players []*modelPlayer
 	linked  []*modelPlayer // guests, in the order of their sign-ins
 	devices []*modelDevice
@@ -135,8 +154,9 @@ func (m *playersModel) ask(p *modelPlayer) string {
 	return ""
 }
 
-// signIn links the device's guest, if it has one, to an account.
-func (m *playersModel) signIn(d *modelDevice, account *modelPlayer) (kept bool, refusal string) {
+// signIn links the device's guest, if it has one, to an account. declines says that an account without a seat does not
+// adopt them, which it may if the store has had other reasons to note it.
+func (m *playersModel) signIn(d *modelDevice, account *modelPlayer, declines bool) (kept bool, refusal string) {
 	guest := d.player
 	if account.banned || guest != nil && guest.person().banned {
 		return false, modelBanned
@@ -150,7 +170,9 @@ func (m *playersModel) signIn(d *modelDevice, account *modelPlayer) (kept bool, 
 	}
 	guest.account = account
 	m.linked = append(slices.DeleteFunc(m.linked, func(p *modelPlayer) bool { return p == guest }), guest)
-	if account.best == 0 && account.save == "" && len(account.ratings) == 0 {
+	hasProgress := account.best != 0 || account.save != "" || len(account.ratings) > 0
+	if !hasProgress && !(m.oneID && (account.seated || declines)) {
+		account.seated = guest.seated
 		if guest.merged = true; account.holder != nil {
 			guest.holder = nil // the manual does not say which of the two matches has the save now
 		}
@@ -187,7 +209,8 @@ func (m *playersModel) enter(d *modelDevice, x *modelMatch, p *modelPlayer) {
 	s := m.seatOf(x, p)
 	if s == nil {
 		stored := p.owner()
-		s = &modelSeat{match: x, player: p, save: stored.save, base: stored.save}
+		stored.seated = true
+		s = &modelSeat{match: x, player: m.known(p), save: stored.save, base: stored.save}
 		x.seats, stored.holder = append(x.seats, s), s
 	}
 	d.seat.disconnect()
@@ -248,6 +271,7 @@ func (m *playersModel) delete(p *modelPlayer) {
 	for _, q := range m.players {
 		if p.has(q) {
 			q.modelProgress, q.named = modelProgress{}, false
+			q.knownAs, q.seated = nil, false
 		}
 	}
 	for _, s := range m.seats() {
@@ -319,7 +343,9 @@ func (m *playersModel) enqueue(size int, party ...*modelDevice) {
 		t.players = append(t.players, d.player)
 	}
 	for _, old := range m.tickets {
-		other := func(d *modelDevice) bool { return !slices.ContainsFunc(old.players, d.player.has) }
+		other := func(d *modelDevice) bool {
+			return !slices.ContainsFunc(old.players, func(p *modelPlayer) bool { return m.owns(d.player, p) })
+		}
 		if old.size == size && len(old.players) == len(party) && !slices.ContainsFunc(party, other) {
 			t = old
 		}
@@ -340,7 +366,7 @@ func (m *playersModel) enqueue(size int, party ...*modelDevice) {
 func (m *playersModel) dropTickets(ended func(*modelPlayer) bool) {
 	m.tickets = slices.DeleteFunc(m.tickets, func(t *modelTicket) bool {
 		return slices.ContainsFunc(t.players, func(p *modelPlayer) bool {
-			polls := func(d *modelDevice) bool { return d.ticket == t && d.player.has(p) }
+			polls := func(d *modelDevice) bool { return d.ticket == t && m.owns(d.player, p) }
 			return !slices.ContainsFunc(m.devices, polls) || ended != nil && ended(p)
 		})
 	})

@@ -15,15 +15,16 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
-// wantStrangers checks on all nodes that a guest has nothing to do with an account, which has the given stable id.
+// wantStrangers checks on all nodes that a guest has nothing to do with an account, which has the given id.
 func (w *farmWorld) wantStrangers(guest, account, stable string) {
 	w.T.Helper()
 	for _, n := range w.Alive() {
 		for id, want := range map[string]string{guest: guest, account: stable} {
-			if got, err := n.Identities.Stable(context.Background(), id); got != want {
-				w.Fail("on %s, the stable id of %s is %q, want %q: %v", n.Name, id, got, want, err)
+			if who, err := n.Identities.Identify(context.Background(), "farm", id); who.InGame != want {
+				w.Fail("on %s, the stable id of %s is %q, want %q: %v", n.Name, id, who.InGame, want, err)
 			}
 		}
 		if ids := n.Identities.Related(guest); len(ids) > 1 {
@@ -45,18 +46,19 @@ func TestSimADeletionCutsTheLinks(t *testing.T) {
 		}
 		w.start()
 		ada := w.signIn("g1", "ada")
+		account := w.accountOf(ada)
 		down := w.Crash(w.Nodes[2])
 		time.Sleep(20 * time.Second)
 		w.send(w.play(w.enterFarm(ada.Token, "g1")), "buy")
 		w.want(w.request(ada.Token, "DELETE /v1/me", ""), "204")
-		if ids := deleted.Load(); ids == nil || !slices.Equal(*ids, []string{"g1", ada.Player}) {
+		if ids := deleted.Load(); ids == nil || !slices.Equal(*ids, []string{"g1", account}) {
 			w.Fail("when the player can play again, OnDelete has had %v", ids)
 		}
-		w.wantStrangers("g1", ada.Player, ada.Player)
+		w.wantStrangers("g1", account, account)
 
 		data := w.ShutDown(0, w.Alive()...)
 		w.BootCluster(append(down, data...)...)
-		w.wantStrangers("g1", ada.Player, ada.Player)
+		w.wantStrangers("g1", account, account)
 		w.play(w.enterFarm(w.guest("g1"), "g1"))
 		again := w.signIn("g2", "ada")
 		home := w.enterFarm(again.Token, "g2")
@@ -64,7 +66,7 @@ func TestSimADeletionCutsTheLinks(t *testing.T) {
 		w.play(w.enterFarm(w.guest("g1"), "g2"))
 		w.wantJoined(home.Match, "g2", "g1")
 		time.Sleep(15 * time.Second)
-		w.wantStrangers("g1", ada.Player, "g2")
+		w.wantStrangers("g1", account, "g2")
 		if me := w.request(w.guest("g1"), "GET /v1/me", ""); me.Player != "g1" {
 			w.Fail("the old token reads the profile of %s", me.Player)
 		}
@@ -73,19 +75,19 @@ func TestSimADeletionCutsTheLinks(t *testing.T) {
 		}
 
 		// So does a node of v0.4.0, or one that crashes after the commit.
-		query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, ada.Player) }
+		query := func(ctx context.Context, db *store.Store) error { return db.Delete(ctx, account) }
 		if err := w.Alive()[0].Progress.DB.Query(context.Background(), false, 0, query); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(11 * time.Second)
-		w.wantStrangers("g2", ada.Player, ada.Player)
+		w.wantStrangers("g2", account, account)
 		if w.Log.Has("save rejected") {
 			w.Fail("a deletion has caused a warning")
 		}
 	})
 }
 
-// returning gives an account a save and the stable id g1.
+// returning gives an account a save and the id g1.
 func (w *farmWorld) returning() (account farmAnswer) {
 	account = w.signIn("g1", "ada")
 	err := w.Nodes[0].UpdateSave(context.Background(), account.Player, "farm", func([]byte) ([]byte, error) {
@@ -141,12 +143,12 @@ func TestSimAnAccountLeavesAGuestTheirSeats(t *testing.T) {
 	})
 }
 
-func TestSimOnlyGamesWithoutStableIDsPassOnAGuestsSleepingSeat(t *testing.T) {
+func TestSimUntilTheConfirmationSomeGamesPassOnAGuestsSleepingSeat(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w, farm, inn := openFarms(sim, true), farmRules(), farmRules()
 		farm.Def.SeatHold, inn.Def.SeatHold = 3600, 3600
-		inn.Def.Name, inn.Def.StableIDs = "inn", false
-		w.Games = []game.Def{farm.Game(), inn.Game()}
+		inn.Def.Name, farm.Def.StableIDs = "inn", true
+		w.Games, w.Format = []game.Def{farm.Game(), inn.Game()}, journal.Previous
 		w.start()
 		ada := w.returning()
 		visit := func(bearer, body string) string {

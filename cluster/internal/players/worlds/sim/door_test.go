@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -274,14 +275,15 @@ func (w *farmWorld) signIn(guest, account string) farmAnswer {
 	return w.want(w.request(bearer, "POST /v1/signin", body), "200")
 }
 
-func TestSimAStableIDStays(t *testing.T) {
+func TestSimTheFirstGuestStaysTheIDOfAnEarlyAccount(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
-		w, inn := openFarms(sim, false), farmRules()
-		inn.Def.Name, inn.Def.SaveName, inn.Def.StableIDs = "inn", "farm", false
-		w.Games = append(w.Games, inn.Game())
+		w, farm, inn := openFarms(sim, false), farmRules(), farmRules()
+		farm.Def.StableIDs = true
+		inn.Def.Name, inn.Def.SaveName = "inn", "farm"
+		w.Games, w.Format = []game.Def{farm.Game(), inn.Game()}, journal.Previous
 		w.start()
 		wantStable := func(a farmAnswer) farmAnswer {
 			t.Helper()

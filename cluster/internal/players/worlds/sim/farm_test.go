@@ -22,7 +22,7 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// farm is a game of worlds with a clock, a door and stable ids.
+// farm is a game of worlds with a clock and a door.
 type farm struct {
 	Name   string `show:"all"`
 	Fence  string // what strangers are told; "": they are welcome
@@ -49,7 +49,7 @@ func farmRules() structs.Rules[farm] {
 	type tick = structs.Tick
 	return structs.Rules[farm]{
 		Def: game.Def{Name: "farm", Version: 1, Hz: 10, Seats: 3, SeatHold: 5, Exact: true, Saves: true, Worlds: true,
-			Clock: true, StableIDs: true, Named: func(string) ([]byte, error) { return nil, nil }},
+			Clock: true, Named: func(string) ([]byte, error) { return nil, nil }},
 		Start: func(m *farm, s game.Setup) error { m.Name = s.Name; return nil },
 		Door: func(m *farm, v game.Visitor) error {
 			switch {
@@ -177,6 +177,7 @@ type farmAnswer struct {
 	Ticket       string         `json:"ticket_id"`
 	Assigned     *cluster.Place `json:"place"`
 	GuestOnly    []string       `json:"guest_only"`
+	Kept         bool
 	status       int
 }
 

@@ -66,10 +66,7 @@ export interface Def {
   clock?: boolean;
   /** Enables `t.lineup`, `t.callOffRound` and `t.callOffMatch`. */
   lineup?: boolean;
-  /**
-   * Gives a player the same id before and after they sign in. A world always does, and so by default do the other games
-   * of its server.
-   */
+  /** @deprecated Every player has one id. This only concerns accounts of earlier releases; see UPGRADING.md. */
   stableIDs?: boolean;
   /** Enables `playerSave`. Players can then join only while the store is available. */
   saves?: boolean;

@@ -94,7 +94,7 @@ export interface Visit {
   readonly queue: string;
   /** For `queue`: the stored rating, or 0 without a store. */
   skill: number;
-  /** The id that the player keeps through a sign-in; see `def.stableIDs`. It is empty for `signin`. */
+  /** The player's id, except for an account of an earlier release. It is empty for `signin`. */
   readonly stableID: string;
 }
 

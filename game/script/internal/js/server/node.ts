@@ -12,7 +12,7 @@ export interface Caller {
   readonly name: string;
   /** True if the player has signed in. */
   readonly account: boolean;
-  /** The id that the player keeps through a sign-in; see `def.stableIDs`. */
+  /** The same as `id`, except for an account of an earlier release. */
   readonly stableID: string;
 }
 

@@ -59,7 +59,7 @@ export class Sheet extends struct('Sheet', {
   }
 }
 
-/** Returns the color of a player's hero, in degrees. Their id is stable, so a sign-in does not change it. */
+/** Returns the color of a player's hero, in degrees. */
 export function hueOf({ id }: Player): number {
   let hash = 0;
   for (const character of id) hash = Math.imul(hash ^ character.charCodeAt(0), 16_777_619) >>> 0;

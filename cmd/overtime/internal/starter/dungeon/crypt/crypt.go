@@ -45,7 +45,7 @@ func Game() game.Def {
 	return structs.Rules[Crypt]{
 		Def: game.Def{
 			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
-			Saves: true, SaveName: hero.SaveName, StableIDs: true, Renames: true,
+			Saves: true, SaveName: hero.SaveName, Renames: true,
 		},
 		Start:   (*Crypt).start,
 		Join:    (*Crypt).join,

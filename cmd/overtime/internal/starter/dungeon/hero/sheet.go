@@ -39,7 +39,7 @@ type Item struct {
 // Price returns what the shop asks for the item, in gold.
 func (i Item) Price() int32 { return max(10, 20*i.Tier*i.Tier) }
 
-// Hue returns the color of a player's hero, in degrees. With Def.StableIDs, a sign-in does not change it.
+// Hue returns the color of a player's hero, in degrees.
 func Hue(p game.Player) uint32 { return crc32.ChecksumIEEE([]byte(p.ID)) % 360 }
 
 // Sheet is a player's save. Both games declare it with structs.PlayerSave, so every change of it is stored.

@@ -56,7 +56,7 @@ func Game() game.Def {
 		Def: game.Def{
 			Name: "town", Version: hero.Version, Loads: hero.Loads(), Exact: true,
 			Seats: openSeats + keptSeats, SeatHold: 30,
-			Saves: true, SaveName: hero.SaveName, StableIDs: true, Renames: true,
+			Saves: true, SaveName: hero.SaveName, Renames: true,
 			Worlds: true, WorldLine: true, Named: checkName, Clock: true,
 		},
 		Start:   func(m *Town, _ game.Setup) error { return m.build() },

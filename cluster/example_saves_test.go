@@ -89,9 +89,9 @@ func ExampleUpdateSave() {
 	ada := client.Server{URL: node.URL()}
 	profile, err := ada.Profile(ctx)
 	must(err)
-	must(cluster.UpdateSave(ctx, node, profile.Player, "hero", func(hero *Hero) error {
-		hero.Gold += 50
-		return nil
+	fmt.Println(ada.Fetch(ctx, "shop/potion", struct{}{}, new(Hero)))
+	must(node.UpdateSave(ctx, profile.Player, "hero", func([]byte) ([]byte, error) { // as if she had played
+		return json.Marshal(Hero{Gold: 50})
 	}))
 	for range 2 {
 		var hero Hero
@@ -100,6 +100,7 @@ func ExampleUpdateSave() {
 	}
 	fmt.Println(cluster.ReadSave[Hero](ctx, node, profile.Player, "hero"))
 	// Output:
+	// server: this is not possible before your first match (HTTP status 409)
 	// {20 1} <nil>
 	// {0 0} server: a potion costs 30 gold (HTTP status 403)
 	// {20 1} <nil>

@@ -27,11 +27,13 @@ func (n *Node) Who(r *http.Request) (Caller, error) {
 }
 
 // Fail responds to a request to Config.Handler with err, as a problem document that the clients understand. The status
-// is 401 or 403 for an error from [Node.Who], 403 for one from [Refuse], 409 for a [*SaveHeldError], and 503 for an
-// outage. Any other error is logged, and the player gets status 500 without its text.
+// is 401 or 403 for an error from [Node.Who], 403 for one from [Refuse], 409 for a [*SaveHeldError] or
+// [ErrNoSave], and 503 for an outage. Any other error is logged, and the player gets status 500 without its text.
 func (n *Node) Fail(w http.ResponseWriter, err error) {
 	if _, held := errors.AsType[*SaveHeldError](err); held {
 		err = playerapi.ErrSaveHeld
+	} else if errors.Is(err, ErrNoSave) {
+		err = playerapi.ErrNoSave
 	}
 	n.players.Fail(w, err)
 }

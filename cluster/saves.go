@@ -26,6 +26,10 @@ type SaveHeldError struct {
 
 func (e *SaveHeldError) Error() string { return "the save is in use by match " + e.Match }
 
+// ErrNoSave reports that [UpdateSave] has found no save, because the player has not played yet, has been deleted, or
+// does not exist. Only the game knows what a new player starts with, so use [Give] for them.
+var ErrNoSave = errors.New("the player has no save yet")
+
 // ReadSave returns a player's save, including changes that their match has not stored yet. It is empty for a new
 // player. name is the game's Def.SaveName, or its Def.Name if it has none.
 //
@@ -121,6 +125,8 @@ func DynamicReadSave(ctx context.Context, n *Node, player, name string, t reflec
 // UpdateSave is like [Node.UpdateSave], but for a JSON save, which it loads like [ReadSave]. If the save does not
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
 // save, or T lacks a field of the game's structs.PlayerSave, the members that T lacks are kept.
+//
+// It returns [ErrNoSave] for a player without a save, and does not call change.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {
 	untyped := func(save any) error { return change(save.(*T)) }
 	return DynamicUpdateSave(ctx, n, player, name, reflect.TypeFor[T](), untyped)
@@ -131,6 +137,9 @@ func DynamicUpdateSave(
 	ctx context.Context, n *Node, player, name string, t reflect.Type, change func(save any) error,
 ) error {
 	return n.updateSave(ctx, player, name, func(data []byte, writer int) ([]byte, error) {
+		if len(data) == 0 {
+			return nil, ErrNoSave
+		}
 		save := reflect.New(t).Interface()
 		encode, err := n.openSave(player, name, data, writer, save)
 		if err == nil {

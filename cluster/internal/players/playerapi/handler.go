@@ -67,6 +67,9 @@ func (a *API) Who(r *http.Request) (Caller, error) {
 // ErrSaveHeld is what a player is told of a cluster.SaveHeldError.
 var ErrSaveHeld = httpapi.NewProblem(http.StatusConflict, "save-held", "this is not possible during a match")
 
+// ErrNoSave is what a player is told of cluster.ErrNoSave.
+var ErrNoSave = httpapi.NewProblem(http.StatusConflict, "no-save", "this is not possible before your first match")
+
 // Fail is cluster.Node.Fail.
 func (a *API) Fail(w http.ResponseWriter, err error) {
 	if refusal, ok := errors.AsType[Refusal](err); ok {

@@ -39,7 +39,8 @@ func failureOf(n *cluster.Node, err error) failure {
 		f.Held = object{"match": held.Match, "player": held.Player}
 	}
 	// Node.Fail would log any other error, although server.ts may catch it.
-	if interrupted || f.Held != nil || errors.Is(err, cluster.ErrGuestToken) || admin.Fail(newProblem(), err) {
+	isForPlayers := f.Held != nil || errors.Is(err, cluster.ErrNoSave) || errors.Is(err, cluster.ErrGuestToken)
+	if interrupted || isForPlayers || admin.Fail(newProblem(), err) {
 		f.Problem = newProblem()
 		n.Fail(f.Problem, err)
 	}

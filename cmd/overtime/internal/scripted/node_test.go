@@ -59,7 +59,7 @@ func TestAHonoAppUsesItsNode(t *testing.T) {
 	fetch(ctx, "POST", node.URL()+"/shop/potion", "").want(t, 401, "unauthorized")
 	as("HEAD", "/guestbook").want(t, 200, "")
 	as("GET", "/guestbook").want(t, 200, "[]")
-	as("POST", "/shop/potion").want(t, 403, "a potion costs 30 gold")
+	as("POST", "/shop/potion").want(t, 409, "no-save")
 
 	var place client.Place
 	succeed(t, ada.Fetch(ctx, "rooms?name="+first.Player, struct{}{}, &place))
@@ -95,6 +95,7 @@ func TestAHonoAppUsesItsNode(t *testing.T) {
 	if hero := as("GET", "/hero").text; hero != `{"gold":10,"potions":10}` || sold.Load() != 9 {
 		t.Errorf("after %d more purchases, the hero is %s", sold.Load(), hero)
 	}
+	as("POST", "/shop/potion").want(t, 403, "a potion costs 30 gold")
 
 	succeed(t, ada.DeleteProfile(ctx))
 	eventually(t, "onDelete", func() bool { return fetch(ctx, "GET", node.URL()+"/guestbook", "").text == "[]" })
@@ -127,6 +128,8 @@ func TestUpdateSaveRunsAgainAfterAnotherChange(t *testing.T) {
 				hero.potions++;
 			}));
 		} });`), t.TempDir())
+	fetch(t.Context(), "POST", node.URL(), "").want(t, 409, "no-save")
+	succeed(t, node.UpdateSave(t.Context(), "ada", "hero", func([]byte) ([]byte, error) { return []byte(`{}`), nil }))
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() { fetch(t.Context(), "POST", node.URL(), "").want(t, 200, `{"gold":7,"potions":1}`) })

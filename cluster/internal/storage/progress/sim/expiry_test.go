@@ -28,8 +28,8 @@ func TestSimUnusedGuestsExpire(t *testing.T) {
 		defer func() { expiry = 0; hooked.Clear() }()
 		ctx, all := context.Background(), []string{unused, playing, buyer, backend}
 		for _, id := range all {
-			fill := func(b *bag) error { b.Tokens = []int32{-1}; return nil }
-			if err := cluster.UpdateSave(ctx, w.node(), id, "fair", fill); err != nil {
+			fill := func([]byte) ([]byte, error) { return []byte(`{"Tokens":[-1]}`), nil }
+			if err := w.node().UpdateSave(ctx, id, "fair", fill); err != nil {
 				w.T.Fatal(err)
 			}
 		}

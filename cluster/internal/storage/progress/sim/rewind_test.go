@@ -260,8 +260,8 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		ctx, n := context.Background(), w.Alive()[0]
-		if err := cluster.UpdateSave(ctx, n.Node, "ga", "realm",
-			func(s *simtest.Purse) error { s.Gold = 9; return nil }); err != nil {
+		if err := n.UpdateSave(ctx, "ga", "realm",
+			func([]byte) ([]byte, error) { return []byte(`{"Gold":9}`), nil }); err != nil {
 			w.T.Fatal(err)
 		}
 		w.GoBack("realm", nil, func() {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -111,9 +112,8 @@ func TestSimStoredSavesKeepLaterMembers(t *testing.T) {
 		w.Games = petGames(1, 2) // only the other game has a new version
 		n := w.Boot("")
 		for _, id := range []string{"ga", "gb"} {
-			if err := cluster.UpdateSave(context.Background(), n.Node, id, "realm", func(h *petHero) error {
-				h.Pet = "cat"
-				return nil
+			if err := n.UpdateSave(context.Background(), id, "realm", func([]byte) ([]byte, error) {
+				return json.Marshal(petHero{Pet: "cat"})
 			}); err != nil {
 				t.Fatal(err)
 			}

@@ -251,7 +251,7 @@ export const node = {
    * Lets a function change a player's save in place, stores that, and returns it. No match can then overwrite it with
    * an older one. If somebody else changes the save first, the function runs again, so it must have no other effects.
    * It may return a refusal, which leaves the save as it was. While the player has a seat in a match that uses the
-   * save, the error has the code `save-held`; a grant works at any time.
+   * save, the error has the code `save-held`, and before their first match `no-save`. A grant works at any time.
    */
   async updateSave<T>(type: Type<T>, player: string, name: string, change: (save: T) => Refusal | void): Promise<T> {
     const key = `${name} ${player}`;

@@ -192,6 +192,9 @@ export class Routes {
       const held = { match: String(cluster.matches.indexOf(sim)), player: q.player };
       throw new Failed(409, 'save-held', 'this is not possible during a match', held);
     }
+    if (!cluster.savedText(this.gameWithSave(q.name), q.player)) {
+      throw new Failed(409, 'no-save', 'this is not possible before your first match');
+    }
     const present = this.readSave(q);
     if (present !== q.seen) return present;
     cluster.setSaved(this.gameWithSave(q.name), q.player, copierOf(q.type).read(q.value) as object);

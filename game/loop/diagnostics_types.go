@@ -10,8 +10,6 @@ type (
 	DiagnosedPlayer = diagnostics.Player
 	// Incident is a delay in Diagnostics.
 	Incident = diagnostics.Incident
-	// PingInterval has a player's measurements of some time.
-	PingInterval = diagnostics.Interval
 	// LagVerdict names the cause of lag at some time.
 	LagVerdict = diagnostics.Verdict
 )

@@ -107,6 +107,7 @@ func (h *Harness) Step(inputs []journal.Inputs) {
 	}
 	c.pending.Stored(math.MaxUint32)
 
+	h.travelers = slices.DeleteFunc(h.travelers, func(n uint32) bool { return h.seat(n) == nil || h.seat(n).away })
 	arrived := h.seatTravelers()
 	queued := p.rec.Events
 	p.rec.Events, m.items = h.spare, m.inbox.swap(m.items)
@@ -149,15 +150,41 @@ func (h *Harness) EndRound() {
 }
 
 // NextRound has the next tick be the first of a further round. It follows SetTime. create replaces the caller's match
-// by one with the Seed, Round and Previous of a setup; its error is returned.
+// by one with the Seed, Round and Previous of a setup; its error is returned. Those who have a seat now join again, and
+// what is queued from now on follows that, whereas a server leaves out the comings and goings of the whole tick.
 func (h *Harness) NextRound(create func(game.Setup) error) error {
 	c := h.core
 	c.def.New = func(s game.Setup) (game.Match, error) { return c.world, create(s) }
 	h.EndRound()
 	c.tick++
-	err := nextRound(c)
-	c.tick--
-	return err
+	defer func() { c.tick-- }()
+	if err := h.settleSeats(); err != nil {
+		return err
+	}
+	if err := nextRound(c); err != nil {
+		return err
+	}
+	c.cur.events, c.late = nil, nil
+	c.welcome()
+	c.kept, c.cur.events = c.cur.events, nil
+	return nil
+}
+
+// settleSeats applies the queued comings and goings at once, so that the game does not get them.
+func (h *Harness) settleSeats() error {
+	var rest []journal.Event
+	for _, e := range h.plan.rec.Events {
+		switch {
+		case e.Player == 0, e.Kind == game.EventCommand && h.seat(e.Player) != nil:
+			rest = append(rest, e)
+		default:
+			if err := h.core.event(&e); err != nil {
+				return err
+			}
+		}
+	}
+	h.plan.rec.Events = rest
+	return nil
 }
 
 // Host returns what the game's ticks have as their host. Between ticks, it acts on the last one.

@@ -64,7 +64,7 @@ type DiagnosedPlayer struct {
 	Incidents []Incident           `json:"incidents" doc:"the most important ones, oldest first"`
 }
 
-// ConnectionInterval is a loop.PingInterval.
+// ConnectionInterval has a player's measurements of some time.
 type ConnectionInterval struct {
 	From      time.Time `json:"from"`
 	To        time.Time `json:"to"`

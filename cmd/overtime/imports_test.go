@@ -131,7 +131,8 @@ var rules = map[string]rule{
 		script + "/declaration"}, not: remote},
 
 	"game/internal/behavior": {own: []string{"game/journal"}, not: impure},
-	"game/internal/cause": {own: []string{"game", "game/internal/behavior", "game/internal/hosting", "game/journal"},
+	"game/internal/cause": {own: []string{"game", "game/internal/behavior", "game/internal/codec",
+		"game/internal/hosting", "game/internal/rope", "game/journal"},
 		not: impure},
 	"game/internal/codec": {own: []string{"game/internal/behavior", "game/journal"}, not: impure},
 	"game/internal/contest": {own: []string{"game", "game/internal/behavior", "game/internal/codec",

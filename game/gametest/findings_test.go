@@ -211,7 +211,9 @@ func TestFindings(t *testing.T) {
 		"conversion": {ruled(structs.Rules[bank]{Def: game.Def{Saves: true}, Handlers: []structs.Handler[bank]{
 			structs.PlayerSave(func(m *bank, _ uint32) *pouch { return &m.Pouch }),
 		}}), []string{"conversion", "ConvertOldSave"}},
-		"silenced":       {ruled(structs.Rules[rounded]{Step: func(m *rounded, _ *structs.Tick) { m.Level += 0.04 }}), nil},
+		"silenced": {ruled(structs.Rules[rounded]{
+			Step: func(m *rounded, _ *structs.Tick) { m.Level += 0.04 },
+		}), nil},
 		"slow rise":      {gauging(func(x, _ float32) float32 { return x + 0.04 }), []string{"rounding", "Level"}},
 		"very slow fall": {gauging(func(x, _ float32) float32 { return x - 0.0001 }), []string{"rounding", "Level"}},
 		"rise to a limit": {gauging(func(x, _ float32) float32 { return min(x+0.04, 51) }),

@@ -1,7 +1,9 @@
 package loop
 
 import (
+	"fmt"
 	"log/slog"
+	"slices"
 
 	"github.com/overtime-server/overtime/game/internal/cause"
 )
@@ -26,7 +28,18 @@ func (h host) Log(message string, args ...any) {
 		h.c.remark("game log lines dropped", "the maximum is %d per second", cause.MaxLogRate)
 		return
 	}
-	h.c.cur.logLines = append(h.c.cur.logLines, cause.NewLogLine(message, args))
+	h.c.cur.logLines = append(h.c.cur.logLines, newLogLine(message, args))
+}
+
+// newLogLine formats those arguments at once that the rest of the tick may change.
+func newLogLine(message string, args []any) cause.LogLine {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if _, isAttr := arg.(slog.Attr); !isAttr && slog.AnyValue(arg).Kind() == slog.KindAny {
+			args[i] = fmt.Sprintf("%+v", arg)
+		}
+	}
+	return cause.LogLine{Message: message, Args: args}
 }
 
 // PrintLog prints the lines that the game has logged since the last call. Those of a migration are kept for it, and

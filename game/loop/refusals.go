@@ -24,6 +24,7 @@ func (m *Match) try(rec *journal.Record) error {
 	}
 	requests, events := &c.causes.Requests, rec.Events
 	requests.Open(&m.before.rope, m.beforeWorld)
+	requests.NewLine = newLogLine
 	defer requests.Close()
 	if m.tested { // a restore would replace what the test's pointers refer to
 		requests.CheckEach()

@@ -278,7 +278,8 @@ func TestReplyThatDoesNotFitIsUndone(t *testing.T) {
 	s.must(err)
 	s.run(2)
 	told, answer := s.messages(1), <-reply
-	if s.state().Gold != 10 || !strings.Contains(told[0], "undone") || !strings.Contains(fmt.Sprint(answer.Err), "undone") {
+	if s.state().Gold != 10 || !strings.Contains(told[0], "undone") ||
+		!strings.Contains(fmt.Sprint(answer.Err), "undone") {
 		t.Errorf("%d gold, after %q and %v", s.state().Gold, told, answer.Err)
 	}
 }

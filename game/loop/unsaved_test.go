@@ -125,7 +125,8 @@ func TestHandlerDecidesAfterAnErrorOfSetSaved(t *testing.T) {
 				if handler == "failure" && behavior.UndoneRefusals.In(v.Header().Format) {
 					done = 0
 				}
-				if i := v.Info(); int(runs) != done || len(i.Pending.Calls) != done*grants || i.Waiting > 0 || !v.links[0].holds() {
+				if i := v.Info(); int(runs) != done || len(i.Pending.Calls) != done*grants ||
+					i.Waiting > 0 || !v.links[0].holds() {
 					t.Errorf("%d runs, %+v", runs, i)
 				}
 			})

@@ -61,6 +61,7 @@ func (m *match) request(player uint32, handler func() error) error {
 	if m.requests.abandoned {
 		return nil
 	}
+	m.requests.witness = witness{newLine: tracker.Requests.NewLine}
 	err := m.witnessed(handler)
 	switch err.(type) {
 	case nil:
@@ -103,7 +104,7 @@ func (m *match) prepareRequest(q *cause.Requests, number uint32) {
 
 func (m *match) witnessed(handler func() error) error {
 	host := m.tick.Host
-	m.requests.witness = witness{Host: host.(hosting.Host)} // as is every host that has a tracker
+	m.requests.witness.Host = host.(hosting.Host) // as is every host that has a tracker
 	m.tick.Host = &m.requests.witness
 	defer func() { m.tick.Host = host }()
 	return handler()
@@ -195,6 +196,7 @@ type witness struct {
 	acted   bool
 	reseeds uint32
 	log     []cause.LogLine
+	newLine func(message string, args []any) cause.LogLine
 }
 
 func (w *witness) act() hosting.Host {
@@ -224,7 +226,7 @@ func (w *witness) Reseed() {
 
 func (w *witness) Log(message string, args ...any) {
 	if len(w.log) <= cause.MaxLogRate {
-		w.log = append(w.log, cause.NewLogLine(message, args))
+		w.log = append(w.log, w.newLine(message, args))
 	}
 	w.Host.Log(message, args...)
 }

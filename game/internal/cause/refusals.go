@@ -50,6 +50,9 @@ const (
 
 // Requests follows the requests of a tick through its runs.
 type Requests struct {
+	// NewLine, which the host sets after Open, returns a line that later changes of the state do not alter.
+	NewLine func(message string, args []any) LogLine
+
 	// Of one run.
 	count    uint32
 	recorded []RefusedRequest // by the record

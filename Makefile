@@ -94,9 +94,10 @@ generate: .ci/node_modules/.package-lock.json
 
 # SITE_BASE=/overtime/ builds it for that path of a host.
 # Build the manual as a site with search and llms.txt in bin/site, and check its links (needs Node.js)
-site: TEMPLATE = cmd/overtime/internal/starter/mygame
+site: TEMPLATE = bin/site-game/mygame
 site: .ci/site/node_modules/.package-lock.json
-	@mkdir -p bin
+	rm -rf $(TEMPLATE)
+	go run ./cmd/overtime new $(TEMPLATE) --local --overtime .
 	go run ./cmd/overtime zip $(TEMPLATE) --page $(TEMPLATE)/page --out bin/site-game.zip
 	cd .ci/site && node_modules/.bin/tsc && node_modules/.bin/vitepress build
 

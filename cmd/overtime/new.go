@@ -19,6 +19,7 @@ import (
 func newGame(c *server.Call) error {
 	template := c.Flags.String("template", starter.Templates[0].Name, "`GAME` to start from: "+starter.TemplateList())
 	script := c.Flags.Bool("typescript", false, "write the game's logic in TypeScript, not in Go")
+	local := c.Flags.Bool("local", false, "add practice in the browser, which makes the game's logic public")
 	from := c.Flags.String("overtime", "",
 		"`SOURCE` of Overtime: a version, a folder or a git URL; by default what this command was built from")
 	args, err := c.Parse(1, 1)
@@ -29,7 +30,7 @@ func newGame(c *server.Call) error {
 	if err != nil {
 		return err
 	}
-	g := &starter.Game{Dir: dir, Name: filepath.Base(dir), Template: *template, Script: *script}
+	g := &starter.Game{Dir: dir, Name: filepath.Base(dir), Template: *template, Script: *script, Local: *local}
 	if err := g.Check(); err != nil {
 		return err
 	}

@@ -34,6 +34,7 @@ function writeScript(name: string, files: Record<string, string>): string {
   mkdirSync(path.join(dir, 'page'), { recursive: true });
   symlinkSync(repo('game/script/node_modules'), path.join(dir, 'node_modules'));
   cpSync(starter('mygame-ts'), dir, { recursive: true });
+  cpSync(starter('local-ts/local-game.ts'), path.join(dir, 'local-game.ts'));
   for (const [file, text] of Object.entries(files)) writeFileSync(path.join(dir, file), text);
   return dir;
 }
@@ -57,9 +58,9 @@ const templates: Record<string, { files: Map<string, Buffer>; serve(): Promise<S
 
 before(() => {
   const script = writeScript('script', {});
-  cpSync(starter('mygame/page'), path.join(script, 'page'), { recursive: true });
-  run(home, 'new', 'mygame', '--overtime', repo('.'));
+  run(home, 'new', 'mygame', '--local', '--overtime', repo('.'));
   const go = path.join(home, 'mygame');
+  cpSync(path.join(go, 'page'), path.join(script, 'page'), { recursive: true });
   for (const file of [`${script}/game.ts`, `${go}/game.go`]) {
     edit(file, 'goal = 20', 'goal = 60000'); // no match ends before its test
     edit(file, 'reach = 35', 'reach = 200'); // so that a walk finds coins

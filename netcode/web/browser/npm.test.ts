@@ -137,7 +137,8 @@ const configurations = {
 
 test('npm creates a game that passes its test and runs', async (t) => {
   const game = path.join(games, 'with-npm');
-  assert.match(await run(games, 'npm create overtime with-npm'), /cd with-npm\n {2}npm install\n {2}npm run dev\n/);
+  const created = await run(games, 'npm create overtime with-npm -- --local');
+  assert.match(created, /cd with-npm\n {2}npm install\n {2}npm run dev\n/);
   assert.ok(!existsSync(path.join(game, 'third_party')));
 
   await run(game, 'npm install --omit=optional');

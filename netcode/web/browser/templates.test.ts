@@ -18,10 +18,10 @@ const overtime = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
 const run = (cwd: string, command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' });
 
 /** Returns the folder of a new game. */
-function create(t: TestContext, template: string): string {
+function create(t: TestContext, template: string, ...flags: string[]): string {
   const dir = mkdtempSync(path.join(tmpdir(), 'overtime-template-'));
   t.after(() => rmSync(dir, { recursive: true, force: true, maxRetries: 5 }));
-  run(dir, overtime, 'new', 'mygame', '--template', template, '--overtime', repo('.'));
+  run(dir, overtime, 'new', 'mygame', '--template', template, '--overtime', repo('.'), ...flags);
   return path.join(dir, 'mygame');
 }
 
@@ -126,7 +126,7 @@ test('cards: a hand is dealt under a path', async (t) => {
 });
 
 test('coins, under a path', async (t) => {
-  const game = create(t, 'coins');
+  const game = create(t, 'coins', '--local');
   run(game, overtime, 'build');
   const scores = (page: Page) => page.locator('#scores li').allTextContents();
 

@@ -6,6 +6,8 @@
 // .tmpl is dropped from file names; it marks files that must not take effect here, such as Go files that compile only
 // in the new module. All other Go files are built and tested in place.
 //
+// The folders local and local-ts add a local game to the default template.
+//
 // The package.json of a template in TypeScript asks for the version "*" of overtime and overtime-client. That becomes
 // a published version, or a tarball in [TarballDir].
 //

@@ -79,6 +79,9 @@ func (g *Game) writeScript() error {
 	if err := g.lay(t.ScriptDir); err != nil {
 		return err
 	}
+	if err := g.addLocalGame("local-ts"); err != nil {
+		return err
+	}
 	manifest, err := os.ReadFile(filepath.Join(g.Dir, "package.json"))
 	if err != nil {
 		return err

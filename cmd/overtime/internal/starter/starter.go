@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"bytes"
 	"cmp"
 	"embed"
 	"errors"
@@ -21,7 +22,7 @@ import (
 )
 
 //go:embed all:common all:mygame all:cards all:arena all:turns all:physics all:dungeon all:shooter
-//go:embed all:common-ts all:mygame-ts all:party all:dungeon-ts
+//go:embed all:common-ts all:mygame-ts all:party all:dungeon-ts all:local all:local-ts
 var files embed.FS
 
 // Template is a game to start from.
@@ -32,6 +33,7 @@ type Template struct {
 	Example string // package below game/ that is copied into the module, from the Overtime that it uses; optional
 	Vite    bool   // the web client is a Vite project in the folder web; it gets a copy of the npm package
 	Godot   bool   // the client is a Godot project in the folder GodotDir, which "overtime client" completes
+	Local   bool   // its page can run a local game; see Game.Local
 
 	ScriptDir string   // folder of this package with the game in TypeScript; optional
 	Shared    []string // the files and folders of Dir that ScriptDir is laid over
@@ -43,7 +45,7 @@ const GodotDir = "godot"
 // Templates lists the templates. The first is the default.
 var Templates = []Template{
 	{Name: "coins", Summary: "real-time, with prediction", Dir: "mygame", ScriptDir: "mygame-ts",
-		Shared: []string{"page"}},
+		Shared: []string{"page"}, Local: true},
 	{Name: "party", Summary: "a party game for phones, in TypeScript with React", ScriptDir: "party"},
 	{Name: "turns", Summary: "turn-based, with React", Dir: "turns", Vite: true},
 	{Name: "physics", Summary: "Box2D, with Phaser", Dir: "physics", Vite: true},
@@ -77,6 +79,7 @@ type Game struct {
 	Module   string // path of the module; see ModulePath
 	Template string
 	Script   bool   // the game is in TypeScript; Check sets it for a template that has no other language
+	Local    bool   // it gets a local game, which makes its logic public
 	Source   string // folder with the source of Overtime
 	Version  string // Source is this published version
 	Replace  string // go.mod refers to Source by this path
@@ -109,6 +112,10 @@ func (g *Game) Check() error {
 		}
 		return fmt.Errorf("the template %s is only in Go: for TypeScript, choose from %s", g.Template,
 			strings.Join(names, ", "))
+	}
+	if g.Local && !g.template().Local {
+		return fmt.Errorf(`--local needs the template %s: to add a local game to %s, see "Play without a server" in `+
+			"the manual", Templates[0].Name, g.Template)
 	}
 	entries, err := Contents(g.Dir)
 	if len(entries) > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -172,6 +179,9 @@ func (g *Game) Write() error {
 			return err
 		}
 	}
+	if err := g.addLocalGame("local"); err != nil {
+		return err
+	}
 	if t.Vite {
 		web := filepath.Join(g.Source, "netcode", "web")
 		if _, err := engines.InstallPackage(web, filepath.Join(g.Dir, "web", engines.PackageDir)); err != nil {
@@ -203,6 +213,20 @@ func (g *Game) Write() error {
 		return err
 	}
 	return g.write("go.mod", append(g.goMod(), indirectRequirements(own)...))
+}
+
+// addLocalGame lays a folder with a local game over the template, if one is wanted, and has the page offer it.
+func (g *Game) addLocalGame(from string) error {
+	if !g.Local {
+		return nil
+	}
+	const script = "page/game.js"
+	code, err := os.ReadFile(filepath.Join(g.Dir, script))
+	if err != nil {
+		return err
+	}
+	code = bytes.Replace(code, []byte("const hasLocalGame = false;"), []byte("const hasLocalGame = true;"), 1)
+	return errors.Join(g.write(script, code), g.lay(from))
 }
 
 // lay writes a folder of this package to the game, with the game's name in it. If any parts of it are named, it writes

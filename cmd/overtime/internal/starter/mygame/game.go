@@ -58,9 +58,6 @@ func Game() game.Def {
 	}.Game()
 }
 
-// LocalGame is what "Practise with bots" runs in the browser, so the logic is public. Delete it to keep that private.
-func LocalGame() game.Def { return Game() }
-
 func (m *Match) join(t *structs.Tick, p game.Player) {
 	isPerson := func(other Player) bool { return !t.Player(other.Number).Bot }
 	if !p.Bot && !slices.ContainsFunc(m.Players, isPerson) { // bots get no head start on the first person

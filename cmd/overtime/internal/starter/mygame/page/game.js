@@ -17,6 +17,7 @@ const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
 const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? '');
 const online = new AbortController(); // it ends the wait for the server
+const hasLocalGame = false; // true offers practice in the browser; see "Play without a server" in the manual
 const files = './overtime-local'; // of the local game; relative, so that the page works under any path
 let match;
 let solo; // the local match, while the player practises
@@ -29,7 +30,7 @@ async function playOnline() {
   if (signal.aborted) return client.leave();
   show(client);
   // Download the local game now, so that it is there if the connection is lost.
-  if (!playerPerTab && !navigator.connection?.saveData) preloadLocal({ files }).catch(() => {});
+  if (hasLocalGame && !playerPerTab && !navigator.connection?.saveData) preloadLocal({ files }).catch(() => {});
 }
 
 // The same game runs in this browser, and continues after a reload.
@@ -63,7 +64,8 @@ offer.onclick = () => practise().catch(fail);
 mode.onclick = () => (solo ? startOver() : offer.onclick());
 again.onclick = () => (solo ? offer.onclick() : startOver());
 reload.onclick = () => location.reload();
-if (location.hash === '#practise' || !hasServer()) offer.onclick();
+offer.hidden = mode.hidden = !hasLocalGame;
+if (hasLocalGame && (location.hash === '#practise' || !hasServer())) offer.onclick();
 else playOnline().catch((error) => solo || fail(error));
 
 function play(place) {
@@ -113,7 +115,7 @@ function showStatus(s) {
   else status.textContent = s.text || 'Connecting…';
   status.className = s.next;
   again.hidden = s.phase !== 'ended' || s.outdated;
-  offer.hidden = solo !== undefined || !s.text; // it is offered while the server has trouble
+  offer.hidden = !hasLocalGame || solo !== undefined || !s.text; // it is offered while the server has trouble
   shuffle.disabled = s.phase === 'ended';
   reload.hidden = !s.updateAvailable; // a deploy has changed Def.Version
 }

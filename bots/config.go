@@ -103,8 +103,11 @@ type Config struct {
 	// match ends. Zero means 30 seconds.
 	Stay time.Duration
 
-	// Queue is the queue that they enter. If it is empty, they use quickplay.
+	// Queue is the queue that they enter. If it and MatchName are empty, they use quickplay.
 	Queue string
+
+	// MatchName is the name of the match or world that they enter.
+	MatchName string
 
 	// Settings are those of the matches, as JSON. If it is empty, they have the game's defaults. It cannot be combined
 	// with Matchmake or Arrivals.
@@ -185,6 +188,8 @@ func (c *Config) validateArrivals() error {
 			maxVisits)
 	case c.Matchmake:
 		return errors.New("--arrivals does not work with --matchmake; name a queue with --queue")
+	case c.Queue != "" && c.MatchName != "":
+		return errors.New("--match-name does not work with --queue")
 	}
 	return nil
 }

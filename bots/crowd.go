@@ -109,9 +109,12 @@ func (c *crowd) wait(ctx context.Context, i int) (place client.Place, ok bool) {
 		})
 	})
 	var err error
-	if r.cfg.Queue == "" {
+	switch {
+	case r.cfg.MatchName != "":
+		place, err = server.Enter(ctx, r.cfg.Game, r.cfg.MatchName)
+	case r.cfg.Queue == "":
 		place, err = server.Quickplay(ctx, r.cfg.Game)
-	} else {
+	default:
 		ready := func(context.Context, client.ReadyCheck) bool { return true }
 		place, err = server.Queue(ctx, r.cfg.Queue, client.QueueOptions{Accept: ready})
 	}

@@ -36,6 +36,7 @@ func (c *Config) Flags(f *flag.FlagSet) {
 		"instead of creating matches; --duration is then 1m by default, and follows a warm-up of one --stay")
 	f.DurationVar(&c.Stay, "stay", defaultStay, "how long each player of --arrivals plays, on average")
 	f.StringVar(&c.Queue, "queue", "", "`QUEUE` that the players of --arrivals enter; by default they use quickplay")
+	f.StringVar(&c.MatchName, "match-name", "", "`NAME` of the match or world that the players of --arrivals enter")
 }
 
 // Main runs the equivalent of "overtime bots" for the given games, the first of which is the default. It reads flags

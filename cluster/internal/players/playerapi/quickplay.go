@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
@@ -42,6 +43,7 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	need := controller.SeatNeed(def.Name, regions)
 	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
 		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
+		in.Existing = def.Worlds
 		if called {
 			in.Turn = &access
 		}
@@ -53,7 +55,13 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	return place, err
 }
 
-// openSeat returns a player to their seat, or else completes a request for one.
+// errUnnamed refuses a match that would be a copy of a world: Def.Named is not asked about it, and what players earn in
+// it reaches their saves.
+func errUnnamed(game string) error {
+	return httpapi.Invalid("game %s has worlds, so players cannot open a match without a name: enter one by its name", game)
+}
+
+// openSeat returns a player to their seat, or else completes a request for one. in.Existing is for a game with worlds.
 func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatRequest) reservation {
 	return func(who applicant) (match string, rec directory.Record, err error) {
 		ofGame := func(to host.Arrival) bool { return to.Game == in.Game || to.From.Game == in.Game }
@@ -65,10 +73,18 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 				return kept, rec, a.rename(r.Context(), kept, who)
 			}
 		}
+		in.Player, in.Visitor = who.id, who.door
+		if in.Existing {
+			if match, rec, err = a.runningSeat(r.Context(), in); errors.Is(err, vocab.ErrFull) {
+				err = errUnnamed(in.Game)
+			}
+			return match, rec, err
+		}
 		mayStart, done := a.limits.start(a.caller(r))
 		defer func() { done(match) }()
-		in.Player, in.Visitor, in.Existing = who.id, who.door, !mayStart
-		match, rec, err = a.runningSeat(r.Context(), in)
+		limited := in
+		limited.Existing = !mayStart
+		match, rec, err = a.runningSeat(r.Context(), limited)
 		if !mayStart && errors.Is(err, vocab.ErrFull) {
 			err = a.limits.tooManyMatches()
 		}

@@ -54,6 +54,9 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
 		return Place{}, httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
 	}
+	if def.Worlds {
+		return Place{}, errUnnamed(def.Name)
+	}
 	regions, err := a.regionsFor(in.location)
 	if err != nil {
 		return Place{}, err

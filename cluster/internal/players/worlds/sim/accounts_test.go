@@ -114,22 +114,23 @@ func (w *farmWorld) wantSeats(player string, matches ...string) {
 func TestSimAnAccountLeavesAGuestTheirSeats(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := openFarms(sim, false)
+		w.addTents()
 		w.start()
 		ada := w.returning()
 		for i, way := range []func(bearer, match string) farmAnswer{
 			func(bearer, _ string) farmAnswer { return w.enterFarm(bearer, "market") },
 			func(bearer, match string) farmAnswer {
 				if match == "" {
-					return w.request(bearer, "POST /v1/rooms", `{}`)
+					return w.request(bearer, "POST /v1/rooms", `{"game": "tent"}`)
 				}
 				return w.request(bearer, "POST /v1/join", `{"match_id": "`+match+`"}`)
 			},
-			func(bearer, _ string) farmAnswer { return w.request(bearer, "POST /v1/quickplay", `{}`) },
+			func(bearer, _ string) farmAnswer { return w.request(bearer, "POST /v1/quickplay", `{"game": "tent"}`) },
 		} {
 			guest := fmt.Sprint("h", i)
 			place := way(w.guest(guest), "")
 			w.play(place)
-			if got := w.signIn(guest, "ada").GuestOnly; !slices.Equal(got, []string{"farm"}) {
+			if got := w.signIn(guest, "ada").GuestOnly; !slices.Equal(got, []string{"farm", "tent"}) {
 				w.Fail("the client is told of the games %q", got)
 			}
 			q := host.PlayerQuery{Player: ada.Player, Seats: true}

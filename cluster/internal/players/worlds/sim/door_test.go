@@ -21,6 +21,7 @@ import (
 func TestSimTheDoorRefusesByEveryWayIn(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := openFarms(sim, false)
+		w.addTents()
 		w.start()
 		home, closed, bob := w.farm("bob"), w.farm("ada"), w.guest("bob")
 		player := w.play(w.enterFarm(bob, "bob"))
@@ -29,7 +30,7 @@ func TestSimTheDoorRefusesByEveryWayIn(t *testing.T) {
 
 		w.want(w.enterFarm(w.guest("cy"), "ada"), "403 refused the gate is shut")
 		w.want(w.request(w.guest("cy"), "POST /v1/join", `{"match_id": "`+closed+`"}`), "403 refused the gate is shut")
-		w.want(w.request(w.guest("crow"), "POST /v1/rooms", `{}`), "403 refused no crows")
+		w.want(w.request(w.guest("crow"), "POST /v1/rooms", `{"game": "tent"}`), "403 refused no crows")
 		for _, place := range []cluster.Place{
 			early.Place, w.backendPlace(token.Player{Match: closed, ID: "bob"}),
 			w.backendPlace(token.Player{Match: closed, ID: "bob", Spectator: true}),
@@ -96,8 +97,11 @@ func TestSimReservationsLeaveTheOwnersSeat(t *testing.T) {
 func TestSimQuickplayTriesAnotherDoor(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := openFarms(sim, false)
+		w.addTents()
 		w.start()
-		quickplay := func(id string) farmAnswer { return w.request(w.guest(id), "POST /v1/quickplay", `{}`) }
+		quickplay := func(id string) farmAnswer {
+			return w.request(w.guest(id), "POST /v1/quickplay", `{"game": "tent"}`)
+		}
 		first := quickplay("a")
 		w.play(first)
 		onFarm(w, first.Match, farmFence, "private")
@@ -188,10 +192,11 @@ func TestSimOnAuthKnowsWhoCreates(t *testing.T) {
 }
 
 func TestSimAnEntryWaitsForAPurchase(t *testing.T) {
-	for _, from := range []string{`POST /v1/enter {"match_name": "a"}`, `POST /v1/quickplay {}`} {
+	for _, from := range []string{`POST /v1/enter {"match_name": "a"}`, `POST /v1/quickplay {"game": "tent"}`} {
 		simtest.Seeds(t, 1, func(sim *simtest.World) {
 			w := openFarms(sim, false)
 			w.shop = 8 * time.Second
+			w.addTents()
 			w.start()
 			ada, words := w.guest("ada"), strings.SplitN(from, " ", 3)
 			buyer := w.play(w.request(ada, words[0]+" "+words[1], words[2]))

@@ -137,6 +137,14 @@ func openFarms(sim *simtest.World, single bool) *farmWorld {
 	return w
 }
 
+// addTents adds a game like the farm, with its saves, in which players can open rooms and use quickplay.
+func (w *farmWorld) addTents() {
+	rules := farmRules()
+	rules.Def.Name, rules.Def.SaveName = "tent", "farm"
+	rules.Def.Worlds = false
+	w.Games = append(w.Games, rules.Game())
+}
+
 // start starts a single node, or a cluster of three.
 func (w *farmWorld) start() {
 	if w.Single {

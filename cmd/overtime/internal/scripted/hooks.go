@@ -44,6 +44,7 @@ func (h hooks) onAuth(ctx context.Context, v *cluster.Visit) error {
 		},
 		"action": v.Action, "account": v.Account, "game": v.Game, "match": v.Match, "queue": v.Queue,
 		"skill": v.Skill, "stableID": v.StableID,
+		"matchName": v.MatchName, "creates": v.Creates,
 	}, &changed)
 	if reason, refused := errors.AsType[script.Refusal](err); refused {
 		return cluster.Refuse(string(reason))

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"sync"
@@ -284,6 +285,20 @@ func TestServerTSCanTurnDurableOff(t *testing.T) {
 		g.Close()
 		if *durable != want {
 			t.Errorf("%q: --durable is %t", fields, *durable)
+		}
+	}
+}
+
+func TestOnAuthGetsEveryFieldOfAVisit(t *testing.T) {
+	g, err := Start(compileTavern(t, tavernWith(`onAuth(v) { v.player.claims = JSON.stringify(Object.keys(v)); }`)),
+		Options{Log: slog.New(slog.DiscardHandler)})
+	succeed(t, err)
+	defer g.Close()
+	visit := cluster.Visit{Request: httptest.NewRequest("POST", "/", nil)}
+	succeed(t, g.Config.OnAuth(t.Context(), &visit))
+	for field := range reflect.TypeOf(visit).Fields() {
+		if !strings.Contains(strings.ToLower(visit.Player.Claims), `"`+strings.ToLower(field.Name)+`"`) {
+			t.Errorf("onAuth gets %s, without %s", visit.Player.Claims, field.Name)
 		}
 	}
 }

@@ -88,8 +88,12 @@ export interface Visit {
   readonly account: boolean;
   /** Empty for `signin`. */
   readonly game: string;
-  /** For `join`, `watch` and `ticket`. */
+  /** For `join`, `watch` and `ticket`; also for `quickplay` and `enter` when they rename a seated player. */
   readonly match: string;
+  /** For `enter`, and with `match` if that match has a name, except for `ticket`. */
+  readonly matchName: string;
+  /** For `enter`: no match has the name, so the request would create one. */
+  readonly creates: boolean;
   /** For `queue` and `ticket`. */
   readonly queue: string;
   /** For `queue`: the stored rating, or 0 without a store. */

@@ -3,7 +3,6 @@ package gametest
 import (
 	"fmt"
 
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/past"
 )
@@ -22,14 +21,6 @@ func definitionFindings(s *Sim) (list []finding.Finding) {
 				def.Rewind, hz, needed),
 			Consequence: "lag compensation never reaches back to what a player saw, so everybody has to aim ahead",
 			Fix:         "raise Def.Hz, or set Def.Rewind to that time plus the longest round trip, up to 1000",
-		})
-	}
-	if _, predicted := s.Match.(game.Seer); predicted && def.PublicSettings == nil && len(s.Setup.Settings) > 0 {
-		list = append(list, finding.Finding{
-			Rule: "settings", Symbol: stateSymbol(s.Match),
-			Problem:     "the game has prediction and settings, but no Def.PublicSettings",
-			Consequence: "players are sent all settings, secret ones included",
-			Fix:         `list those that prediction needs, as in PublicSettings: game.OnlySettings("map")`,
 		})
 	}
 	return list

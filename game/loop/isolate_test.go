@@ -213,6 +213,15 @@ func TestPanicWithoutDeterminism(t *testing.T) {
 	}
 }
 
+func TestSettingsAreSecretByDefault(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, _ := startTest(t, func(c *Config) { c.Settings = []byte(`{"answer":"giraffe"}`) })
+		if got := m.PublicSettings(); got != nil {
+			t.Errorf("players get %s", got)
+		}
+	})
+}
+
 func TestPublicSettings(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startTest(t, func(c *Config) {

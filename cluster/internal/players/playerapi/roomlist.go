@@ -142,9 +142,7 @@ func (a *API) ownRooms(roomQuery) (list []room) {
 		}
 		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Claimed(), Seats: i.Seats}
 		x.Region = a.peers.Meta().Region
-		def, err := a.host.Games().Find(i.Game)
-		declared := err == nil && def.PublicSettings != nil // without it, the match calls all its settings public
-		if settings := m.PublicSettings(); declared && len(settings) <= maxListedSettings && json.Valid(settings) {
+		if settings := m.PublicSettings(); len(settings) <= maxListedSettings && json.Valid(settings) {
 			x.Settings = settings
 		}
 		list = append(list, x)

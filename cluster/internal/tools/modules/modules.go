@@ -99,11 +99,11 @@ func (s *Store) Run(ctx context.Context, tell func(hashes map[string]string)) {
 }
 
 // Unserved returns the hashes for a node without modules. They are empty, and only make it send a match's settings to
-// clients that bring their own module. A game that does not say which settings are public is left out.
+// clients that bring their own module.
 func Unserved(games []game.Def) map[string]string {
 	hashes := map[string]string{}
 	for _, g := range games {
-		if g.PublicSettings != nil && Package(g) != "" {
+		if Package(g) != "" {
 			hashes[g.Name] = ""
 		}
 	}

@@ -154,12 +154,9 @@ func TestServingIsCheapAndKeepsVary(t *testing.T) {
 	}
 }
 
-func TestUnservedKeepsUndeclaredSettingsSecret(t *testing.T) {
-	declared, undeclared, unpredicted := tag.Game(), tag.Game(), cards.Game()
-	declared.PublicSettings, unpredicted.PublicSettings = game.OnlySettings(), game.OnlySettings()
-	undeclared.Name, undeclared.PublicSettings = "undeclared", nil
-	got := Unserved([]game.Def{declared, undeclared, unpredicted})
-	if hash, ok := got[declared.Name]; !ok || hash != "" || len(got) != 1 {
-		t.Errorf("got %q, want only an empty hash for %s", got, declared.Name)
+func TestUnservedListsTheGamesThatPredict(t *testing.T) {
+	got := Unserved([]game.Def{tag.Game(), cards.Game()})
+	if hash, ok := got["tag"]; !ok || hash != "" || len(got) != 1 {
+		t.Errorf("got %q, want only an empty hash for tag", got)
 	}
 }

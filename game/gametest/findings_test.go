@@ -62,9 +62,6 @@ type (
 	mailer struct {
 		Sent int32 `show:"all"`
 	}
-	Whisper struct {
-		Text string `show:"own"`
-	}
 	Receipt struct {
 		Serial uint64 `show:"bigint"`
 		Item   string
@@ -92,9 +89,6 @@ type (
 		Number uint32 `show:"player"`
 		Card   int32  `show:"own"`
 	}
-	holders struct {
-		List []Holder `show:"all"`
-	}
 	keptHolders struct {
 		Kept []Holder `show:"all" round:"keep"`
 	}
@@ -107,13 +101,6 @@ type (
 
 func (m *misscored) Scores() []game.Score { return nil }
 func (p *pouch) ConvertOldSave()          { p.Copper += 100 * p.Silver }
-
-func dealing(to func(player uint32) game.Channel, card int32) game.Def {
-	return ruled(structs.Rules[holders]{
-		Messages: []any{Holder{}},
-		Join:     func(_ *holders, t *structs.Tick, p game.Player) { t.Send(to(p.Number), Holder{p.Number, card}) },
-	})
-}
 
 type rounded struct {
 	Level float32 `show:"scale=10"` //overtime:ignore rounding it is meant to stand still
@@ -188,18 +175,12 @@ func lateClock() game.Def {
 }
 
 func TestFindings(t *testing.T) {
-	everybody := func(uint32) game.Channel { return game.All }
 	for name, c := range map[string]struct {
 		def  game.Def
 		want []string
 	}{
 		"source":            {lateClock(), []string{"clock", "time.Now"}},
 		"scores":            {ruled(structs.Rules[misscored]{}), []string{"scores", "Scores()"}},
-		"own in a message":  {ruled(structs.Rules[mailer]{Messages: []any{Whisper{}}}), []string{"audience", "Text"}},
-		"own in a result":   {ruled(structs.Rules[mailer]{Result: []Whisper{}}), []string{"audience", "Text"}},
-		"element to all":    {dealing(everybody, 7), []string{"audience", "Card"}},
-		"blanked element":   {dealing(everybody, 0), nil},
-		"element to owner":  {dealing(game.Own, 7), nil},
 		"bigint":            {ruled(structs.Rules[mailer]{Messages: []any{Receipt{}}}), []string{"untagged", "Item"}},
 		"hidden on purpose": {ruled(structs.Rules[mailer]{Messages: []any{Redacted{}}}), nil},
 		"linear":            {ruled(structs.Rules[snowfall]{}), []string{"id", "Flakes"}},

@@ -61,7 +61,7 @@ func (*match) handleEvents(*game.Tick) bool    { return true }
 func (*match) Save(b []byte) []byte                { return b }
 func (*match) Load([]byte) error                   { return errBrowser }
 func (*Tick) send(game.Channel, any)               {}
-func (*Tick) encodeResult(any) []byte              { return nil }
+func (*Tick) encodeFor(audience, any) []byte       { return nil }
 func (*match) runHandlers(*game.Tick)              {}
 func (*match) dropUnsaved()                        {}
 func (*server) lastMigration() uint32              { return 0 }
@@ -136,9 +136,9 @@ func (*match) followHost(*game.Tick)           {}
 // No test observes a prediction module.
 type observation struct{}
 
-func (*match) isObserved() bool              { return false }
-func (*match) beforeRounding() bool          { return true }
-func (*match) noteMessage(game.Channel, any) {}
-func (*match) noteSaw(*table, uint32)        {}
+func (*match) isObserved() bool       { return false }
+func (*match) beforeRounding() bool   { return true }
+func (*match) guardsMessages() bool   { return true }
+func (*match) noteSaw(*table, uint32) {}
 
-func (t *Tick) messageWriter() wireWriter { return wireWriter{t.server.wire, true} }
+func (t *Tick) messageWriter() wireWriter { return wireWriter{types: t.server.wire, infinities: true} }

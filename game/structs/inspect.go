@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
 )
@@ -44,38 +43,6 @@ func (m *match) noteSaw(t *table, player uint32) {
 		c := &m.rules.Input.controls
 		m.observer.Saw(player, int(c.sample(m.tick.Tick, player).Buttons)&(1<<c.buttons-1) != 0)
 	}
-}
-
-// noteMessage reports the secrets in a message that goes to more players than their tags allow.
-func (m *match) noteMessage(to game.Channel, message any) {
-	if _, private := to.IsOwn(); private || m.observer == nil {
-		return
-	}
-	secret := wordOwn
-	if to == game.All {
-		secret |= wordTeam
-	}
-	root := reflect.Indirect(reflect.ValueOf(message))
-	var walk func(v reflect.Value)
-	walk = func(v reflect.Value) {
-		switch kind := v.Kind(); {
-		case kind == reflect.Pointer || kind == reflect.Interface:
-			walk(v.Elem())
-		case hasElements(kind):
-			for _, element := range v.Seq2() {
-				walk(element)
-			}
-		case kind == reflect.Struct:
-			for _, f := range m.wire[v.Type()] {
-				value := v.FieldByIndex(f.index)
-				if f.show.has(secret) && !value.IsZero() {
-					m.observer.Found(audienceFinding(v.Type(), f, "message "+m.messages[root.Type()]))
-				}
-				walk(value)
-			}
-		}
-	}
-	walk(root)
 }
 
 // maxObserved is the number of elements of one list that VisitRounded reports.

@@ -51,7 +51,7 @@ func (m *match) scoresFindings() []finding.Finding {
 }
 
 // wireFindings checks the show tags of messages, results, commands and replies. Those of a type that the state shows
-// are meant for the state, so such a message is judged when it is sent; see noteMessage.
+// are meant for the state.
 func (m *match) wireFindings(shownTypes map[reflect.Type]bool) (list []finding.Finding) {
 	m.VisitDeclared(func(role, name string, root reflect.Type) {
 		what := role + " " + name
@@ -61,11 +61,6 @@ func (m *match) wireFindings(shownTypes map[reflect.Type]bool) (list []finding.F
 		m.wire.visitStructs(root, func(t reflect.Type) {
 			if !shownTypes[t] {
 				list = append(list, m.wire.omittedFindings(t, what)...)
-			}
-			for _, f := range m.wire[t] {
-				if f.show.has(wordOwn|wordTeam) && (role == "result" || role == "message" && !shownTypes[t]) {
-					list = append(list, audienceFinding(t, f, what))
-				}
 			}
 		})
 	})
@@ -82,16 +77,6 @@ func (w wireTypes) visitStructs(t reflect.Type, visit func(reflect.Type)) {
 		for _, f := range w[t] {
 			w.visitStructs(f.typ, visit)
 		}
-	}
-}
-
-func audienceFinding(t reflect.Type, f wireField, what string) finding.Finding {
-	return finding.Finding{
-		Rule: "audience", Symbol: finding.SymbolOf(t, f.goName),
-		Problem: fmt.Sprintf("%s.%s is tagged %s, which has no effect in the %s",
-			nameOf(t), f.goName, f.show.only(wordOwn|wordTeam).words.first(), what),
-		Consequence: "everybody who receives the " + what + " can read the field",
-		Fix:         "send the secret to game.Own or game.Team, in a message whose type has no such tag",
 	}
 }
 

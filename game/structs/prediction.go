@@ -158,8 +158,7 @@ func (t *table) isBody() bool {
 // Messages of one type and key within 200 ms of each other are paired in order. The key tells simultaneous ones apart:
 // use the number of the player or the id of the element that causes the message, or 0.
 func (t *Tick) SendPredicted(to game.Channel, key uint32, message any) {
-	b := t.openMessage(message)
-	t.match.noteMessage(to, message)
+	b := t.openMessage(to, message)
 	b = strconv.AppendUint(append(b, `,"tick":`...), uint64(t.N), 10)
 	b = strconv.AppendUint(append(b, `,"key":`...), uint64(key), 10)
 	t.buffer = append(b, '}')

@@ -361,8 +361,7 @@ func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 
 // send sends {"type":NAME,"value":...}.
 func (t *Tick) send(to game.Channel, message any) {
-	t.buffer = append(t.openMessage(message), '}')
-	t.match.noteMessage(to, message)
+	t.buffer = append(t.openMessage(to, message), '}')
 	t.Tick.Send(to, t.buffer)
 }
 
@@ -378,11 +377,12 @@ func (t *Tick) messageName(message any, v reflect.Value) string {
 	return name
 }
 
-func (t *Tick) encodeResult(result any) []byte {
-	if result == nil {
+// encodeFor returns the JSON of a result or an event, or nil for nil.
+func (t *Tick) encodeFor(to audience, value any) []byte {
+	if value == nil {
 		return nil
 	}
-	return t.server.wire.append(nil, reflect.ValueOf(result))
+	return wireWriter{types: t.server.wire, to: to}.append(nil, reflect.ValueOf(value))
 }
 
 // Save implements game.Match.

@@ -27,4 +27,4 @@ func (m *match) NextDeadline() (tick uint32) {
 }
 
 // Emit sends an event to the game's backend; see [game.Tick.Emit]. The data is encoded like a result, and may be nil.
-func (t *Tick) Emit(name string, data any) { t.Tick.Emit(name, t.encodeResult(data)) }
+func (t *Tick) Emit(name string, data any) { t.Tick.Emit(name, t.encodeFor(audience{}, data)) }

@@ -26,8 +26,9 @@ type Tick struct {
 // or game.Overview. Its type must be in Rules.Messages, or Send panics. The limits of [game.Tick.Send] apply to its
 // JSON.
 //
-// Of a struct with show tags, only the tagged fields are sent, whatever audience the tags name. Of other structs, all
-// exported fields are sent. The same holds for replies and results.
+// Of a struct with show tags, only the tagged fields are sent. Of other structs, all exported fields are sent. The same
+// holds for replies and results. Fields that are tagged own or team go only to game.Own and in replies, and those that
+// are tagged team also to their owner's game.Team and game.TeamView. A result has neither.
 func (t *Tick) Send(to game.Channel, message any) { t.send(to, message) }
 
 // End ends the round after this tick; see [game.Tick.End]. The result is sent and stored as JSON, and may be nil.
@@ -42,9 +43,13 @@ func (t *Tick) CallOffRound(result any) { t.Tick.CallOffRound(t.encodeResult(res
 // CallOffMatch ends a match that does not count; see [game.Tick.CallOffMatch]. The result is encoded as for [Tick.End].
 func (t *Tick) CallOffMatch(result any) { t.Tick.CallOffMatch(t.encodeResult(result)) }
 
+func (t *Tick) encodeResult(result any) []byte { return t.encodeFor(t.audienceOf(game.All), result) }
+
 // openMessage encodes a message up to its closing brace.
-func (t *Tick) openMessage(message any) []byte {
+func (t *Tick) openMessage(to game.Channel, message any) []byte {
 	v := reflect.Indirect(reflect.ValueOf(message))
 	b := append(appendString(append(t.buffer[:0], `{"type":`...), t.messageName(message, v)), `,"value":`...)
-	return t.messageWriter().append(b, v)
+	w := t.messageWriter()
+	w.to = t.audienceOf(to)
+	return w.append(b, v)
 }

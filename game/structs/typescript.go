@@ -276,7 +276,8 @@ func (ts *tsModule) wireMembers(path string, t reflect.Type) (members []string) 
 		if !isIdentifier(name) {
 			name = string(appendString(nil, name))
 		}
-		if f.omitEmpty {
+		private := strings.HasPrefix(path, "commands.") || strings.HasPrefix(path, "replies.")
+		if f.omitEmpty || f.show.has(wordOwn|wordTeam) && !private { // see audience
 			name += "?"
 		}
 		members = append(members, "readonly "+name+": "+ts.wireType(path+"."+f.name, f.typ, f.show)+";")

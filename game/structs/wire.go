@@ -126,6 +126,8 @@ func (w wireTypes) append(b []byte, v reflect.Value) []byte { return wireWriter{
 type wireWriter struct {
 	types      wireTypes
 	infinities bool // they become numbers too large for a float64, which clients read as infinities, and not null
+	to         audience
+	byPlayer   bool // the keys of the map that is being written are players
 }
 
 // append appends a value as JSON. It panics for a type that declare would refuse.
@@ -154,7 +156,9 @@ func (w wireWriter) append(b []byte, v reflect.Value) []byte {
 	case kind == reflect.Slice || kind == reflect.Array:
 		b = append(b, '[')
 		for i := range v.Len() {
-			b = w.append(separate(b), v.Index(i))
+			if !w.hides(v.Index(i)) {
+				b = w.append(separate(b), v.Index(i))
+			}
 		}
 		return append(b, ']')
 	case kind == reflect.Map:
@@ -185,9 +189,13 @@ func (w wireWriter) appendNumber(b []byte, f float64, bits int) []byte {
 
 func (w wireWriter) appendFields(b []byte, v reflect.Value, fields []wireField) []byte {
 	b = append(b, '{')
+	inside := w.inside(v)
 	for i := range fields {
-		if x := v.FieldByIndex(fields[i].index); !fields[i].omitEmpty || !x.IsZero() {
-			b = w.append(append(appendString(separate(b), fields[i].name), ':'), x)
+		f, gets := &fields[i], false
+		w.to, gets = inside.forField(f)
+		w.byPlayer = f.show.has(wordPlayer)
+		if x := v.FieldByIndex(f.index); gets && !w.hides(x) && (!f.omitEmpty || !x.IsZero()) {
+			b = w.append(append(appendString(separate(b), f.name), ':'), x)
 		}
 	}
 	return append(b, '}')
@@ -195,7 +203,15 @@ func (w wireWriter) appendFields(b []byte, v reflect.Value, fields []wireField) 
 
 func (w wireWriter) appendMap(b []byte, v reflect.Value) []byte {
 	var entries []string
+	outside, byPlayer := w.to, w.byPlayer
+	w.byPlayer = false
 	for key, value := range v.Seq2() {
+		if byPlayer {
+			w.to = outside.ownedBy(key, wordPlayer)
+		}
+		if w.hides(value) {
+			continue
+		}
 		name := key.String()
 		if key.Kind() != reflect.String {
 			name = strings.Trim(string(w.append(nil, key)), `"`)

@@ -28,8 +28,10 @@ func (w wireTypes) isPlain(t reflect.Type) bool {
 
 // messageWriter returns the writer of messages and replies.
 func (t *Tick) messageWriter() wireWriter {
-	return wireWriter{t.server.wire, t.match.has(behavior.SentInfinities)}
+	return wireWriter{types: t.server.wire, infinities: t.match.has(behavior.SentInfinities)}
 }
+
+func (m *match) guardsMessages() bool { return m.has(behavior.GuardedMessages) }
 
 // isFinite reports whether a value of a declared type is free of NaN and infinities.
 func (w wireTypes) isFinite(v reflect.Value) bool {

@@ -93,8 +93,9 @@ const (
 
 	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
 
-	UndoneRefusals = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
-	UndoneSteps    = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
+	UndoneRefusals  = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
+	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
+	GuardedMessages = Behavior(journal.Format12) // the tags own and team also hide fields in messages and results
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -36,10 +36,14 @@ func (n *Node) checkWorlds() error {
 }
 
 func (n *Node) newWorlds() *worlds.Service {
+	var repeatDeletions func(context.Context, []string) error
+	if n.progress != nil && n.cfg.OnDelete != nil {
+		repeatDeletions = n.progress.RepeatDeletions
+	}
 	return worlds.New(worlds.Config{
 		Peers: n.peers, Router: n.router, Host: n.host, Failover: n.failover,
-		Durable: n.durable,
-		Lobby:   n.lobby, Saves: n.saves(), Log: n.cfg.Log, MaxWorlds: cmp.Or(n.cfg.MaxWorlds, 100_000),
+		Durable: n.durable, RepeatDeletions: repeatDeletions,
+		Lobby: n.lobby, Saves: n.saves(), Log: n.cfg.Log, MaxWorlds: cmp.Or(n.cfg.MaxWorlds, 100_000),
 		MaxAwake: int(math.Ceil(max(n.cfg.Rooms, 0.5) * float64(n.cfg.MaxMatches))),
 	})
 }

@@ -436,8 +436,7 @@ var rules = map[string]rule{
 		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/storage/durable", "cluster/internal/matches/failover",
 		"cluster/internal/matches/host", "cluster/internal/base/httpapi", "cluster/internal/players/lobby/controller",
 		"cluster/internal/base/names", "cluster/internal/nodes/peers", "cluster/internal/storage/progress/saves", "cluster/internal/nodes/routing",
-		"cluster/internal/matches/scheduler", "game", "game/journal", "game/loop", "game/structs",
-	}},
+		"cluster/internal/matches/scheduler", "game", "game/journal", "game/loop", "game/structs", "netcode/token"}},
 
 	"cluster/internal/base/sandbox": {own: []string{"game"}, not: remote},
 	"cluster/internal/tools/devtools/playback": {own: []string{"cluster/admin", "cluster/internal/base/address",

@@ -27,9 +27,13 @@ func (c *Core) keyed(round, tick, draw uint32) game.Rand {
 
 func (c *Core) hasKey() bool { return c.head.Key != journal.Key{} }
 
-// renewKey is for a state that begins another life, in which players must not know its shuffles from the first. The
-// generator is part of that state, and goes on from it.
+// renewKey is for a state that begins another life, in which players must not know its random numbers from the first.
+// The generator is part of that state, and before behavior.RestoredRandom goes on from it.
 func (c *Core) renewKey(key journal.Key) {
+	if c.has(behavior.RestoredRandom) && key != (journal.Key{}) { // also in a match that has a seed in place of a key
+		sum := sha256.Sum256(key[:])
+		c.rand = game.Rand{Hi: binary.LittleEndian.Uint64(sum[:]), Lo: binary.LittleEndian.Uint64(sum[8:])}
+	}
 	if !c.has(behavior.KeyedRandom) {
 		c.head.Key = journal.Key{}
 	} else if c.hasKey() {

@@ -136,6 +136,25 @@ func TestAssignedStateLastsUntilAReseed(t *testing.T) {
 	}
 }
 
+func TestRestoredWorldDrawsOtherNumbers(t *testing.T) {
+	for _, key := range []journal.Key{{1}, {}} {
+		drawn := map[uint64]bool{}
+		for _, next := range []journal.Key{{}, {2}, {3}} {
+			c, _ := newDealer(t, key)
+			c.head.World = true
+			if head := c.Header(); next != (journal.Key{}) {
+				head.Key = next
+				_, err := c.Replace(head, nil)
+				ok(t, err)
+			}
+			drawn[c.rand.Uint64()] = true
+		}
+		if len(drawn) != 3 {
+			t.Errorf("with the key %x, three lives of a world draw %v", key[0], drawn)
+		}
+	}
+}
+
 func TestImportedWorldGetsANewKey(t *testing.T) {
 	for _, format := range []journal.Format{journal.Format7, journal.Latest()} {
 		c, _ := newDealer(t, journal.Key{1})

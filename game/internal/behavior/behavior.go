@@ -96,6 +96,7 @@ const (
 	UndoneRefusals  = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
 	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
 	GuardedMessages = Behavior(journal.Format12) // the tags own and team also hide fields in messages and results
+	RestoredRandom  = Behavior(journal.Format12) // a restored or imported world draws other numbers than before
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

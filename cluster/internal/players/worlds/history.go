@@ -135,7 +135,10 @@ func (s *Service) restore(c *admin.Call, in restoreIn) (restoredWorld, error) {
 func (s *Service) putBack(c *admin.Call, id string, to durable.Earlier) (restoredWorld, error) {
 	c.Concerns(id, "")
 	undo, err := s.cfg.Durable.PutBack(c, id, to)
-	return restoredWorld{id, undo, savesNote}, problemOf(err)
+	if err != nil {
+		return restoredWorld{}, problemOf(err)
+	}
+	return restoredWorld{id, undo, savesNote}, s.repeatDeletions(c, id)
 }
 
 // worldImport takes a worldExport as it is.
@@ -199,7 +202,7 @@ func (s *Service) install(c *admin.Call, file []byte, name string, replace bool)
 	switch {
 	case out.ID != "": // even if it cannot be woken right now
 		c.Concerns(out.ID, "")
-		return out, nil
+		return out, s.repeatDeletions(c, out.ID)
 	case err != nil:
 		return out, problemOf(err)
 	case !replace: // somebody has just created it

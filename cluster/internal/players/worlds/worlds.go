@@ -44,6 +44,9 @@ type Config struct {
 	Saves    *saves.Service // nil: the node has no store
 	Log      *slog.Logger
 
+	// RepeatDeletions is that of progress.Service; nil if there is no store, or the game has no hook for deletions.
+	RepeatDeletions func(ctx context.Context, ids []string) error
+
 	MaxWorlds int // in the whole cluster
 	MaxAwake  int // for each node: matches that players and transfers have created by this package, and that run
 }

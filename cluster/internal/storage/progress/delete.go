@@ -50,6 +50,27 @@ func (s *Service) Delete(ctx context.Context, player string) error {
 	return nil
 }
 
+// RepeatDeletions has Config.Deleted run again for the deleted players among some ids, which a restored world has
+// brought back. It spares those who have played since, whose new data the function would remove too.
+func (s *Service) RepeatDeletions(ctx context.Context, ids []string) error {
+	s.Saves.Settle(ctx) // visits decide who has come back
+	due := false
+	for batch := range slices.Chunk(ids, 2000) {
+		err := s.DB.Write(ctx, func(ctx context.Context) error {
+			found, err := s.DB.Store.RepeatDeletions(ctx, batch)
+			due = due || found
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if due {
+		s.startFollowUp(ctx)
+	}
+	return nil
+}
+
 // stillDeleting makes a client try again.
 type stillDeleting struct{}
 

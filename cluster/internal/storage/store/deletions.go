@@ -29,13 +29,32 @@ func (s *Store) DeleteAndNote(ctx context.Context, ids []string, hook bool) (x D
 
 func (c *conn) deleteAndNote(ids []string, hook bool) Deletion {
 	x := Deletion{newToken(), c.deletePlayer(ids), time.Now()}
+	c.note(x, 0, hook)
+	return x
+}
+
+func (c *conn) note(x Deletion, due int64, hook bool) {
 	var anyNode int64
 	if hook {
 		anyNode = now() + hookWait.Milliseconds()
 	}
-	c.exec(`INSERT INTO overtime_deletions (id, players, deleted, due, any_node) VALUES ($1, $2, $3, 0, $4)`,
-		x.ID, strings.Join(x.Players, " "), now(), anyNode)
-	return x
+	c.exec(`INSERT INTO overtime_deletions (id, players, deleted, due, any_node) VALUES ($1, $2, $3, $4, $5)`,
+		x.ID, strings.Join(x.Players, " "), x.Time.UnixMilli(), due, anyNode)
+}
+
+// RepeatDeletions leaves a Deletion, for a node with a hook, for each of some ids that has been deleted and has not
+// played since. They are due after the new ones. It reports whether there was such an id.
+func (s *Store) RepeatDeletions(ctx context.Context, ids []string) (found bool, err error) {
+	deleted, err := s.Tombstones(ctx, ids)
+	maps.DeleteFunc(deleted, func(_ string, t Tombstone) bool { return len(t.Returned) > 0 })
+	if err != nil || len(deleted) == 0 {
+		return false, err
+	}
+	return true, s.update(ctx, func(c *conn) {
+		for _, id := range slices.Sorted(maps.Keys(deleted)) {
+			c.note(Deletion{newToken(), []string{id}, deleted[id].Time()}, now(), true)
+		}
+	})
 }
 
 // TakeDeletion returns the Deletion that has been due longest, or nil. No other call returns it for the given time.

@@ -23,6 +23,7 @@ var noticeProblems = map[int]struct{ what, advice string }{
 	int(loop.NoticeUnsaved): {"saves that could not be written", "too large, or with a NaN; the log says whose"},
 	int(loop.NoticeDropped): {"changes to saves that were dropped",
 		"another match had the save; the log says whose, and which event"},
+	int(loop.NoticeMisfit): {"values that did not fit their declaration", "the log names the field"},
 	int(loop.NoticeNearLimit): {"writes of saves that are near their size limit",
 		"the log says whose; bound what grows, or set Def.LargeSaves"},
 }

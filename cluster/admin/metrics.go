@@ -217,6 +217,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mGameErrs, &s.Notices[loop.NoticeUnsaved], game, "save_unwritable")
 	p.count(mGameErrs, &s.Notices[loop.NoticeNearLimit], game, "save_near_limit")
 	p.count(mGameErrs, &s.Notices[loop.NoticeDropped], game, "save_change_dropped")
+	p.count(mGameErrs, &s.Notices[loop.NoticeMisfit], game, "value_misfit")
 	p.histogram(mDuration, &s.Duration, game)
 	p.histogram(mLateness, &s.Lateness, game)
 	p.histogram(mRelease, &s.Gate, game)

@@ -123,7 +123,7 @@ var rules = map[string]rule{
 	script + "/predictor": {own: []string{"game/page", script + "/copying", script + "/declaration", script + "/logic"},
 		not: remote},
 	script + "/logic": {own: []string{"game", "game/internal/cause", "game/internal/dynamic", "game/structs",
-		"game/internal/hosting", script + "/copying", script + "/declaration"}, not: remote},
+		"game/internal/behavior", "game/internal/hosting", script + "/copying", script + "/declaration"}, not: remote},
 
 	script + "/checking": {own: []string{"game", "game/gametest", "game/internal/dynamic", "game/internal/finding",
 		script + "/copying", script + "/declaration"}, not: []string{"net"}},

@@ -23,6 +23,7 @@ const (
 	NoticeUnfit     = cause.Unfit     // a player is kicked, because their save does not fit the game's type
 	NoticeNearLimit = cause.NearLimit // a save that is written has over 80% of the size limit
 	NoticeDropped   = cause.Dropped   // a change is left out, because another match has the save
+	NoticeMisfit    = cause.Misfit    // a value is not kept as the game has had it
 )
 
 // Notices returns those of the last tick, valid until the next.
@@ -45,7 +46,7 @@ type noticeCounts = [cause.NoticeKinds]atomic.Uint64
 // noticeLines is how many notices of each kind a match logs in a minute.
 var noticeLines = [cause.NoticeKinds]int{
 	NoticeWaits: 20, NoticeLost: 1000, NoticeUnsaved: 10, NoticeUnfit: 10, NoticeNearLimit: 1, cause.Late: 1000,
-	NoticeDropped: 100,
+	NoticeDropped: 100, NoticeMisfit: 1,
 }
 
 // noticeLog counts the lines of the present minute.
@@ -82,7 +83,7 @@ func (m *Match) logNotice(n Notice) {
 		attrs = append(attrs, "data", loggedData(n.Data))
 	}
 	level := slog.LevelError
-	if n.Kind == NoticeWaits || n.Kind == NoticeNearLimit || n.Kind == cause.Late {
+	if n.Kind == NoticeWaits || n.Kind == NoticeNearLimit || n.Kind == cause.Late || n.Kind == NoticeMisfit {
 		level = slog.LevelWarn
 	}
 	m.cfg.Log.Log(context.Background(), level, n.Kind.String(), attrs...)

@@ -25,7 +25,7 @@ const Buffer = 1, Function = 2, process = { env: 3 }, Map = 4, mine = 5;
 class Knight { static make() { return new Knight(); } }
 let { größe, depth = 2 } = { größe: 1 }, ready = false;
 ({ größe } = { größe: größe + depth++ });
-const empty = new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]), born = new Date().getTime() + Date.now();
+const empty = new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]), born = new Date().getTime() + performance.now();
 WebAssembly.instantiate(empty).then(() => { ready = true; });
 `+asking(`[Buffer + Function + process.env + Map + mine, typeof globalThis.mine, typeof globalThis.Map,
 		Knight.make().constructor.name, größe, depth, ready, born, late(), setting, typeof Response]`),

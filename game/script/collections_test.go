@@ -106,8 +106,10 @@ export default o.rules(Match, {
         const e = Inner({ n: ++m.n, list: [m.n] });
         m.c.set(key, e);
         m.want.set(key, text(e));
-        e.list.push(0);
-        m.c.get(key).list.push(0);
+        const lists = [e.list, m.c.get(key).list];
+        for (const list of lists) list.push(0);
+        same(text(m.c.get(key)), m.want.get(key));
+        for (const list of lists) list.pop(); // or the handler would fail for a lost write
       } else if (action < 140) {
         same(m.c.update(key, (e) => (e.nested.set(t.rand.intN(4), m.n), m.want.set(key, text(e)))), m.want.has(key));
       } else if (action < 185) {

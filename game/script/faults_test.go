@@ -41,13 +41,12 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
     set: of(() => seen.add(1)), // set
     message: of((_, t) => t.send(o.all, Match, Match())), // message
     overflow: of((m) => { m.hp = 256; }),
-    fraction: of((m) => { m.ticks = 0.5; }),
     nan: of((m) => { m.y = m.nothing + 1; }),
     mood: of((m) => { m.mood = 'sad'; }),
     names: of((m) => { m.names.push(7); }),
     loop: o.command(o.nothing, (m) => { for (;;) m.x++; }), // loop
     memory: o.command(o.nothing, () => { for (const a = []; ; ) a.push(new Uint8Array(1 << 22).fill(1)); }), // memory
-    fine: of((m) => { console.log('moved', { to: scratch(Date.now()) }); m.x = Math.random(); }),
+    fine: of((m) => { console.log('moved', { to: scratch(performance.now()) }); m.x = Math.random(); }),
     feel: o.command(o.oneOf('calm', 'angry'), (m, _t, _p, mood) => { m.mood = mood; }),
   } });`
 
@@ -141,7 +140,6 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 		"set":      {"keep it in the state", lineOf("set")},
 		"message":  {"Match is not a message of this game", lineOf("message")},
 		"overflow": {"Match.hp is 256, which does not fit its type uint8"},
-		"fraction": {"Match.ticks is 1.5, which does not fit its type int32"},
 		"nan":      {"Match.y is NaN", "after the handler command fine or command nan or input or step"},
 		"mood":     {"Match.mood is", "sad", "which does not fit oneOf("},
 		"names":    {"an element of Match.names is 7"},

@@ -51,7 +51,7 @@ const uses = {
   },
 };
 const all = () => Object.entries(uses).map(([name, use]) => name + ' ' + use()).join(', ');
-globalThis.report?.(all);
+Object.report?.(all);
 const Ball = o.struct('Ball', { id: o.uint32.show('id'), x: o.float.show('linear') });
 export default o.rules(o.struct('Match', { balls: o.list(Ball).show('predict') }), {
   def: { name: 'g', version: 1 }, step() {}, commands: { use: o.request(o.nothing, o.string, all) } });`
@@ -78,7 +78,7 @@ func TestLibrariesLoadUnpatched(t *testing.T) {
 	check(t, err)
 	check(t, os.WriteFile(filepath.Join(dir, "game.mjs"), code, 0o600))
 	cmd := exec.Command("node", "--disallow-code-generation-from-strings", "--input-type=module", "-e",
-		`let all; globalThis.report = (f) => { all = f; }; (await import('./game.mjs')).default(); console.log(all());`)
+		`let all; Object.report = (f) => { all = f; }; (await import('./game.mjs')).default(); console.log(all());`)
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil || string(out) != want+"\n" {
 		t.Errorf("in the script for browsers: %v\n%.2000s", err, out[max(0, len(out)-2000):])

@@ -128,20 +128,24 @@ func TestTheScriptHasItsOwnGlobals(t *testing.T) {
 const refused = (f: () => unknown) => { try { f(); } catch (e) { return /not for game logic/.test(String(e)); } };
 const seen = [Math.random() * 0x7fffffff, globalThis.Math.random() * 0x7fffffff, Math.floor(2.5), Date.now(),
   globalThis.Date.now(), new Date(5).getTime(), typeof window, typeof globalThis.Map, new Date().getTime(),
-  refused(() => setTimeout(() => {})), refused(() => globalThis.fetch(''))];
-globalThis.report?.(seen.map((v) => (typeof v === 'number' ? Math.round(v) : v)).join());
+  refused(() => setTimeout(() => {})), refused(() => globalThis.fetch('')), typeof navigator,
+  typeof globalThis.ofThePage, new Date(5).constructor === Date, structuredClone(new Date(5)) instanceof Date,
+  Promise.resolve().constructor === Promise, Intl.DateTimeFormat().format()];
+Object.report?.(seen.map((v) => (typeof v === 'number' ? Math.round(v) : v)).join());
 `+predicted(`step() {}`)))
 	check(t, err)
 	dir := t.TempDir()
 	check(t, os.WriteFile(filepath.Join(dir, "game.mjs"), code, 0o600))
 	cmd := exec.Command("node", "--disallow-code-generation-from-strings", "--input-type=module", "-e", `
-Object.assign(globalThis, { window: {}, report: console.log });
-const page = () => [Math, Math.random, Date, Date.now, setTimeout, fetch], before = page();
+Object.assign(globalThis, { window: {}, ofThePage: 1 });
+Object.report = console.log;
+const page = () => [Math, Math.random, Date, Date.now, Date.prototype.constructor, setTimeout, fetch], before = page();
 (await import('./game.mjs')).default();
 console.log(page().every((v, i) => v === before[i]));`)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
-	if want := "48271,182605794,2,0,0,5,undefined,function,0,true,true\ntrue\n"; err != nil || string(out) != want {
+	const want = "48271,182605794,2,0,0,5,undefined,function,0,true,true,undefined,undefined,true,true,true,1/1/1970"
+	if err != nil || string(out) != want+"\ntrue\n" {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -63,7 +63,7 @@ type Options struct {
 	Blank  *Blank       // a result of StartBlank with the same options, which Start takes over; may be nil
 
 	// Single is for checks. One engine runs all handlers, so that what a game keeps there shows alike in every run.
-	// With it or DebugPort, a handler fails if it loses a write to the copy of a collection's element.
+	// With it or DebugPort, every handler fails for data that it would lose, and the error has the line of the copy.
 	Single bool
 
 	// DebugPort is for development. Unless it is 0, one engine at a time runs the handlers, and accepts a debugger at

@@ -28,6 +28,7 @@ func (m *match) input(player uint32, in game.Input) {
 }
 
 func (*match) During(uint32) (restore func())              { return func() {} }
+func (*match) Misfit(string)                               {}
 func (*match) recovers() bool                              { return false }
 func registerConverter(reflect.Type, func(unsafe.Pointer)) {}
 

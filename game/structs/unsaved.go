@@ -277,6 +277,9 @@ func (m *match) checkWatched(id cause.ID, player uint32, live any) {
 	}
 }
 
+// Misfit implements dynamic.Host.
+func (m *match) Misfit(problem string) { m.notify(cause.Notice{Kind: cause.Misfit, Why: problem}) }
+
 // notify reports something to the operator.
 func (m *match) notify(n cause.Notice) {
 	r := m.recorder()

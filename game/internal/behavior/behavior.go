@@ -92,6 +92,7 @@ const (
 	LargePayloads         = Behavior(journal.Format11) // game.Def.LargePayloads applies; a longer command is dropped
 
 	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
+	FittedValues    = Behavior(journal.Format12) // TypeScript converts numbers, and a handler that loses a write fails
 
 	UndoneRefusals  = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
 	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself

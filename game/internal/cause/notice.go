@@ -22,6 +22,7 @@ const (
 	NearLimit                   // a save is close to its size limit
 	Late                        // an event has run after waiting
 	Dropped                     // a change is left out, because another match has the save
+	Misfit                      // a value is not kept as the game has had it
 
 	NoticeKinds = iota // how many there are
 )
@@ -29,5 +30,6 @@ const (
 // String returns the message of the log.
 func (k NoticeKind) String() string {
 	return [...]string{"event waits", "event lost", "player save cannot be written", "player save cannot be read",
-		"player save is near its size limit", "event ran late", "change to a player save dropped"}[k]
+		"player save is near its size limit", "event ran late", "change to a player save dropped",
+		"value does not fit its declaration"}[k]
 }

@@ -164,6 +164,9 @@ type Host interface {
 	// called, a panic is blamed accordingly.
 	During(player uint32) (restore func())
 
+	// Misfit reports a value that is not kept as a handler has had it.
+	Misfit(problem string)
+
 	// Rewind is structs.Saw for the element at an address, which it changes.
 	Rewind(t reflect.Type, player uint32, element unsafe.Pointer)
 	// RewindReadsState reports whether the state in Go must be up to date for the next Rewind.

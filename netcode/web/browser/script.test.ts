@@ -224,7 +224,7 @@ export default o.rules(Match, {
     for (let i = 0; i < 50; i++) m.shots.push({ id: t.newID(), born: t.n });
     t.after(1, Aged, {});
     if (!t.predicting) t.after(1, Fuse, {});
-    const at = Date.now() - Math.floor((1000 * t.n) / t.hz);
+    const at = performance.now() - Math.floor((1000 * t.n) / t.hz);
     t.sendPredicted(o.all, player, Bang, { at, text: m.text, seeded: !String(Math.random).includes('native') });
   }),
 });`;

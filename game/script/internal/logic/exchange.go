@@ -272,6 +272,8 @@ func (r *response) item(item uint8) {
 		r.refusal = game.ErrWorldFull
 	case itemSpent:
 		r.spend(in.Uint32(), time.Duration(in.Uint32())*time.Microsecond)
+	case itemMisfit:
+		r.script.host.Misfit(in.String())
 	case itemThrown:
 		r.leaveInput()
 		call := int(int32(in.Uint32()))

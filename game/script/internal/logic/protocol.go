@@ -53,6 +53,7 @@ const (
 	itemAskPlayer     = 35
 	itemAskSaw        = 36
 	itemSpent         = 37
+	itemMisfit        = 38
 )
 
 // The members of Progress.

@@ -1,12 +1,14 @@
 package logic
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
@@ -196,8 +198,15 @@ func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
 		s.replays = tracker != nil && !tracker.New
 		s.adoptTenant(tracker)
 		s.noteParty()
-		writeTick(s.begin(opTick), s.tick, s.Def.Clock)
+		w := s.begin(opTick)
+		w.Bool(isEarlier(cmp.Or(tracker, cause.Hidden(s.tick.Tick))))
+		writeTick(w, s.tick, s.Def.Clock)
 	}
+}
+
+// isEarlier reports whether a tick lacks behavior.FittedValues. A predicted one has no tracker.
+func isEarlier(tracker *cause.Tracker) bool {
+	return tracker != nil && !behavior.FittedValues.In(tracker.Format)
 }
 
 // adoptTenant makes the match one tenant, although each round and each restore has a new script.

@@ -2,7 +2,7 @@
 // are: its code is in a function, whose parameters hide them.
 
 import type { Game, Rules } from '../game/rules.ts';
-import { replacements, type Wrapped } from '../runtime/globals.ts';
+import { allowed, replacements, type Wrapped } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { isPrivate, PrivateError, privateModule } from './private.ts';
 
@@ -12,16 +12,18 @@ export const current: { runtime?: Runtime } = {};
 /** Returns the names that the game's code finds in place of the page's. */
 export function scope(): Record<string, unknown> {
   const running = (): Runtime | undefined => current.runtime;
-  const { random, globals } = replacements(running, () => {}); // each tick is predicted many times, so it logs nothing
+  // Each tick is predicted many times, so it logs nothing.
+  const { random, globals } = replacements(running, () => {}, true);
   const math: unknown = Object.create(Object.prototype, {
     ...Object.getOwnPropertyDescriptors(Math),
     random: { value: random, writable: true },
   });
   // A package that looks for a page finds none on the server either.
-  const noPage = { window: undefined, self: undefined, document: undefined };
+  const ofPages = 'window self document navigator location localStorage sessionStorage indexedDB'.split(' ');
+  const noPage = Object.fromEntries(ofPages.map((name) => [name, undefined]));
   const own: Record<string, unknown> = { ...globals, ...noPage, Math: math };
   own.global = own.globalThis = new Proxy(own, {
-    get: (_, name) => Reflect.get(Object.hasOwn(own, name) ? own : globalThis, name),
+    get: (_, name) => Reflect.get(!Object.hasOwn(own, name) && allowed.has(name as string) ? globalThis : own, name),
   });
   return { ...own };
 }

@@ -66,6 +66,10 @@ export class LazyProgram extends Program {
     return this.state;
   }
 
+  override inRange(): boolean {
+    return this.fields.every(({ used, codec, value }) => !used || codec.inRange(value));
+  }
+
   override writeState(to: Writer): void {
     const { changes, fields, properties, state } = this;
     changes.at = 0;

@@ -9,13 +9,16 @@ import { checkRefusals, variablesOf } from './probes.ts';
 /** What game logic lacks, and the empty objects that packages find in its place. */
 const absent = { 'process.env': 'overtimeEnvironment', 'import.meta': 'overtimeMeta' };
 
+/** Stands for `Date` where the code reads `Date.now`, so that those places can be found. */
+const date = 'overtimeDate';
+
 export const logicOptions = (entry: string, ...plugins: Plugin[]): BuildOptions =>
   configure(
     `import { refuse } from 'overtime/game'; import * as game from ${JSON.stringify(entry)};
     overtimeHost.take(game.default, refuse);`,
     {
       platform: 'browser', target: 'es2022', keepNames: true, plugins,
-      define: { ...absent, 'process.env.NODE_ENV': '"production"' },
+      define: { ...absent, 'process.env.NODE_ENV': '"production"', 'Date.now': `${date}.now` },
     },
   );
 
@@ -47,7 +50,12 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
     accessors.add(`set ${name}($) { overtimeHost.assign?.('${name}'); ${name}$own = $ }`);
   }
   const values = theirs.map(({ name, line }) => (lines[line]!.includes(' = __commonJS(') ? `${name}()` : name));
-  const prologue = `const ${Object.values(absent).map((name) => `${name} = {}`)}, overtimeOwn = { ${[...accessors]} };`;
+  const readsDate = out.find(date).at(-1)?.at;
+  const prologue = [
+    `const ${Object.values(absent).map((name) => `${name} = {}`)}, overtimeOwn = { ${[...accessors]} };`,
+    `const ${date} = globalThis.Date;`,
+    readsDate ? `overtimeHost.readsDate?.(${JSON.stringify(readsDate)});` : '',
+  ].join(' ');
   // Once the modules have loaded, keepNames would only slow down each closure that a handler makes.
   const body = `'use strict'; return (async () => { ${prologue} ${lines.join('\n')}
     var __name = (f) => f;

@@ -5,7 +5,7 @@ import { factory, idField } from './values.ts';
 /**
  * A map for thousands of elements, in the order of their keys. A tick pays only for the elements that it reads and
  * writes. Those are copied on their way in and out, so only `set`, `update`, `delete` and `clear` change it.
- * In `overtime dev` and in tests, a handler throws if it changes such a copy and does not store it.
+ * A handler throws if it changes such a copy and does not store it.
  */
 export interface Collection<K, V> extends Iterable<[K, Readonly<V>]> {
   /** The number of elements. */

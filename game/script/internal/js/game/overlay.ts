@@ -19,8 +19,8 @@ export interface Stored {
 export interface Watcher {
   /** Returns an error with the present stack, or nothing. */
   site(): Error | undefined;
-  /** The collection has handed out an element, or has taken a copy of it. `name` is that of its type. */
-  copied(collection: object, key: Key, name: string, element: unknown, site: Error | undefined): void;
+  /** The collection has handed out an element, or has `stored` a copy of it. */
+  copied(collection: object, key: Key, shape: Shape, element: unknown, site: Error | undefined, stored?: boolean): void;
   /** An element is being replaced or deleted. Without a key, all are. */
   replaced(collection: object, key: Key | undefined): void;
 }
@@ -38,7 +38,7 @@ interface Layout {
 /** Whether handlers have begun to run. A collection that was made before belongs to a module, and so to all matches. */
 let serving = false;
 
-/** A served game has none. */
+/** A browser has none. */
 let watcher: Watcher | undefined;
 
 /** @internal */
@@ -105,17 +105,13 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   get(key: Key): never {
-    const element = this.#copy(key);
-    if (watcher && typeof element === 'object') this.#watch(this.#exact(key)!, element, watcher.site());
+    const exact = this.#exact(key);
+    const element = this.#copy(exact);
+    if (typeof element === 'object') watcher?.copied(this, exact!, this.#layout.elem, element, watcher.site());
     return element;
   }
 
-  #watch(key: Key, element: unknown, site: Error | undefined): void {
-    watcher!.copied(this, key, this.#layout.elem.name, element, site);
-  }
-
-  #copy(key: Key): never {
-    const exact = this.#exact(key);
+  #copy(exact: Key | undefined): never {
     if (exact === undefined) return undefined as never;
     const change = find(this.changes, exact);
     return (change ? copyOf(this.#layout.elem, change.element) : this.stored?.get(exact)) as never;
@@ -140,13 +136,13 @@ export class Overlay implements Collection<Key, unknown> {
     const copy = copyOf(elem, element);
     if (!this.has(exact)) this.size++;
     this.changes = put(this.changes, exact, copy);
-    if (watcher && typeof element === 'object') this.#watch(exact, element, watcher.site());
+    if (typeof element === 'object') watcher?.copied(this, exact, elem, element, watcher.site(), true);
   }
 
   update(key: Key, change: (element: unknown) => void): boolean {
-    const element: unknown = this.#copy(key);
-    if (element === undefined) return false;
     const exact = this.#exact(key)!;
+    const element: unknown = this.#copy(exact);
+    if (element === undefined) return false;
     const before = find(this.changes, exact)?.element;
     change(element);
     if (!this.has(exact)) return true;
@@ -184,15 +180,12 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   #from(first: Key | undefined): IterableIterator<[Key, never]> {
-    const entries = merge(this.#layout.elem, this.stored, this.changes, first);
-    return watcher ? this.#watchEach(entries, watcher.site()) : entries;
-  }
-
-  *#watchEach(entries: Iterable<[Key, never]>, site: Error | undefined): Generator<[Key, never]> {
-    for (const entry of entries) {
-      this.#watch(entry[0], entry[1], site);
-      yield entry;
-    }
+    const { elem } = this.#layout;
+    const site = watcher?.site();
+    return merge(elem, this.stored, this.changes, first, (entry) => {
+      watcher?.copied(this, entry[0], elem, entry[1], site);
+      return entry;
+    });
   }
 
   [Symbol.iterator](): IterableIterator<[Key, never]> {
@@ -200,7 +193,7 @@ export class Overlay implements Collection<Key, unknown> {
   }
 
   keys(): IterableIterator<Key> {
-    return column(merge(this.#layout.elem, this.stored, this.changes, undefined), 0);
+    return column(merge(this.#layout.elem, this.stored, this.changes, undefined, (entry) => entry), 0);
   }
 
   values(): IterableIterator<never> {
@@ -221,6 +214,7 @@ function* merge(
   stored: Stored | undefined,
   changes: Change | undefined,
   first: Key | undefined,
+  handOut: (entry: [Key, never]) => [Key, never],
 ): Generator<[Key, never]> {
   const changed = changesFrom(changes, first);
   let next = changed.next().value;
@@ -228,11 +222,11 @@ function* merge(
     let replaced = false;
     for (; next && !isBefore(entry[0], next.key); next = changed.next().value) {
       replaced = next.key === entry[0];
-      if (next.element !== undefined) yield [next.key, copyOf(elem, next.element) as never];
+      if (next.element !== undefined) yield handOut([next.key, copyOf(elem, next.element) as never]);
     }
-    if (!replaced) yield entry as [Key, never];
+    if (!replaced) yield handOut(entry as [Key, never]);
   }
   for (; next; next = changed.next().value) {
-    if (next.element !== undefined) yield [next.key, copyOf(elem, next.element) as never];
+    if (next.element !== undefined) yield handOut([next.key, copyOf(elem, next.element) as never]);
   }
 }

@@ -1,4 +1,4 @@
-import { factory, fill, structShape, tagMethods } from './values.ts';
+import { factory, fill, structShape, tagMethods, type Undeclared } from './values.ts';
 
 /** What the server knows of a type. Games have no use for it. */
 export interface Shape {
@@ -16,6 +16,8 @@ export interface Shape {
   readonly class?: Function | undefined;
   /** Returns a new value. @internal */
   make(fields?: object): unknown;
+  /** Of a struct. It sets who is told for all structs of the game. @internal */
+  watchFields?(by: Undeclared): void;
 }
 
 /** Any {@link Type}, as a constraint. */
@@ -153,7 +155,7 @@ export function struct<F extends Record<string, AnyType>>(
   const entries = Object.entries(fields);
   for (const [key, field] of entries) shapeOf(field, `${name}.${key}`);
   function Base(this: object, given?: object): object {
-    return fill(new.target ? this : {}, entries, given);
+    return fill(name, new.target ? this : {}, entries, given);
   }
   Base.prototype = Object.prototype;
   const shapes = new WeakMap<object, Shape>([[Base, structShape(name, entries)]]); // by class

@@ -24,11 +24,30 @@ export function factory<T>(shape: Shape, tags: Record<string, string> = {}): Fac
   return Object.assign((fields?: object) => shape.make(fields), { shape, tags }, tagMethods) as unknown as Factory<T>;
 }
 
+/** Is told that a new value was given a field that it does not have. A class refuses that. @internal */
+export type Undeclared = (problem: string, ofClass: boolean) => void;
+
+let undeclared: Undeclared = (problem, ofClass) => {
+  if (ofClass) throw new TypeError(problem);
+};
+
+const watchFields = (by: Undeclared): void => void (undeclared = by);
+
+const notDeclared = (name: string, key: string): string =>
+  `${name}.${key} is not declared, and would be lost after the tick; add it to the struct`;
+
 /** Sets all fields of a struct. @internal */
-export function fill(value: object, fields: FieldList, given: object | undefined): object {
+export function fill(name: string, value: object, fields: FieldList, given: object | undefined): object {
+  let unused = 0;
+  for (const _ in given) unused++;
   for (const [key, type] of fields) {
-    const member = given && Object.hasOwn(given, key) ? (given as Members)[key] : undefined;
-    (value as Members)[key] = member ?? type.shape.make();
+    const isGiven = given && Object.hasOwn(given, key);
+    if (isGiven) unused--;
+    (value as Members)[key] = (isGiven ? (given as Members)[key] : undefined) ?? type.shape.make();
+  }
+  if (unused > 0 && Object.getPrototypeOf(given) === Object.prototype) { // an instance of another class keeps its own
+    const key = Object.keys(given!).find((k) => !Object.hasOwn(value, k) && (given as Members)[k] !== undefined);
+    if (key !== undefined) undeclared(notDeclared(name, key), Object.getPrototypeOf(value) !== Object.prototype);
   }
   return value;
 }
@@ -41,7 +60,8 @@ export function structShape(name: string, fields: FieldList, of?: Shape['class']
     const twice = fields.find(([key]) => Object.hasOwn(owner, key));
     if (twice) throw new TypeError(`${name}.${twice[0]} is a field, and also a method or a getter; rename one`);
   }
-  return { kind: 'struct', name, fields, class: of, make: (given) => fill(blank(of), fields, given) };
+  const make = (given?: object): object => fill(name, blank(of), fields, given);
+  return { kind: 'struct', name, fields, class: of, make, watchFields };
 }
 
 /** Throws if a value of a class has more than would come back in the next tick. @internal */
@@ -52,7 +72,7 @@ export function checkInstance({ name, fields, class: of }: Shape, value: object)
   }
   for (const key in value) {
     if (fields!.some(([declared]) => declared === key)) continue;
-    throw new TypeError(`${name}.${key} is not declared, and would be lost after the tick; add it to the struct`);
+    throw new TypeError(notDeclared(name, key));
   }
 }
 

@@ -13,7 +13,7 @@ import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { type Channel, openChannel, startThread } from './channel.ts';
 import { WorkClock } from './clock.ts';
 import { exit, Flag, type Frame, Input, Kind, Output } from './frames.ts';
-import { guardGlobals, loadGuarded } from './guards.ts';
+import { guardGlobals, type Loaded, loadGuarded } from './guards.ts';
 import { acceptDebugger, inlineSourceMap } from './inspect.ts';
 import { Source } from './source.ts';
 import { setRunning, Slot, watch, type Watched } from './watchdog.ts';
@@ -35,6 +35,8 @@ const residentKiB = (): number => Math.round(memoryUsage.rss() / 1024);
 class Engine implements Host {
   runtime: Runtime | undefined;
   timesInput = false;
+  /** See Loaded.searches. No request finds them where another has left them. */
+  searches: readonly RegExp[] = [];
 
   private readonly sessions = new Map<number, Session>();
   private readonly postponed: Frame[] = []; // that came during a question
@@ -125,6 +127,7 @@ class Engine implements Host {
     setRunning(progress, this.serial);
     this.out.begin();
     from.at = start;
+    for (const search of this.searches) search.lastIndex = 0;
     if (!this.abandoned) this.runtime!.serve(session, from, end, last);
     progress[Slot.Serial] = 0;
     this.reply(Kind.Response);
@@ -142,10 +145,19 @@ function readText(input: Input): string {
   return new TextDecoder().decode(from.bytes.subarray(start, end));
 }
 
-async function load(filename: string, bundle: string, source: Source, comment: string): Promise<Program[]> {
+function load(filename: string, bundle: string, source: Source, comment: string): Promise<Loaded> {
   const run = compileFunction(bundle + comment, ['overtimeHost'], { filename }) as Wrapped;
   const own = bundle.split('\n').filter((line, i) => source.own(i, line.length));
-  return gamesOf(await loadGuarded(run, own.join('\n'))).map((game) => new Program(game));
+  return loadGuarded(run, own.join('\n'));
+}
+
+function programsOf({ exported, readsDate }: Loaded): Program[] {
+  const games = gamesOf(exported);
+  if (readsDate && !games.some(({ rules }) => rules.def?.clock)) {
+    throw new Error(`${readsDate}: Date.now() needs clock: true in def. For the ms since the match began, which need ` +
+      'no clock, use performance.now()');
+  }
+  return games.map((game) => new Program(game));
 }
 
 async function main(channel: Channel): Promise<void> {
@@ -170,11 +182,13 @@ async function main(channel: Channel): Promise<void> {
   setRunning(progress, -1);
   try {
     guardGlobals(() => engine.runtime);
-    const programs = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');
+    const loaded = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');
+    const programs = programsOf(loaded);
+    engine.searches = loaded.searches;
     outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
-    const copies = new Copies();
-    const watched = checked && programs.some((program) => program.watchCopies(copies));
-    engine.runtime = new Runtime(programs, engine, watched ? copies : undefined);
+    const copies = new Copies(checked);
+    const watched = programs.some((program) => program.watchCopies(copies));
+    engine.runtime = new Runtime(programs, engine, watched ? copies : undefined, checked);
   } catch (thrown) {
     const [text, at] = source.explain(thrown);
     outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];

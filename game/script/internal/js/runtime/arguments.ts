@@ -5,6 +5,7 @@ import type { Score, Viewpoint, Visitor } from '../game/rules.ts';
 import type { Entry, Event, Player } from '../game/tick.ts';
 import type { Arrival, Origin, TransferResult } from '../game/transfers.ts';
 import type { Reader, Writer } from './buffer.ts';
+import { type Conversion, convert } from './numbers.ts';
 
 export function readPlayer(from: Reader): Player {
   return {
@@ -94,16 +95,18 @@ export function whole(value: unknown, name: string): number {
 }
 
 /** Returns a number that must be an int32. */
-export function points(value: unknown): number {
+export function points(rule: Conversion, value: unknown): number {
   if (typeof value === 'number' && (value | 0) === value) return value;
+  const converted = convert(rule, value, 'int32', 'a score');
+  if (converted !== undefined) return converted;
   throw new TypeError(`the points are ${String(value)}, which does not fit int32`);
 }
 
-export function writeScores(to: Writer, scores: readonly Score[]): void {
+export function writeScores(rule: Conversion, to: Writer, scores: readonly Score[]): void {
   to.uint32(scores.length);
   for (const score of scores) {
     to.uint32(whole(score.player ?? 0, 'the player of a score'));
     to.uint32(whole(score.team ?? 0, 'the team of a score'));
-    to.uint32(points(score.points));
+    to.uint32(points(rule, score.points));
   }
 }

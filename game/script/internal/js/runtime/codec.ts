@@ -1,23 +1,26 @@
-// The other half of package copying. It compiles one function to read and one to write each type, so that the engine
-// sees objects of one layout at each place.
+// The other half of package copying. It compiles functions to read, write and check each type, so that the engine sees
+// objects of one layout at each place.
 
 import type { Shape } from '../game/types.ts';
 import { checkInstance } from '../game/values.ts';
 import type { Reader, Writer } from './buffer.ts';
 import { CollectionCodec, type Runs } from './collection.ts';
+import { type Conversion, convert, ranges, unclamped } from './numbers.ts';
 import type { Link } from './tick.ts';
 
 export interface Codec {
   read(from: Reader): unknown;
-  /** Throws if the value does not fit its type. `name` is what the message calls it. */
+  /** Throws if the value does not fit its type, even by Hooks.numbers. `name` is what the message calls it. */
   write(to: Writer, value: unknown, name: string): void;
+  /** Reports whether no number in the value would have to be clamped. It may throw for a value of another type. */
+  inRange(value: unknown): boolean;
 }
 
 /** Is told of each struct of a marked type, before its fields are read. It returns what to call with that struct. */
 export type Visit = (type: number) => (value: unknown) => void;
 
 /** What the codecs share with the request in progress. */
-export interface Hooks {
+export interface Hooks extends Conversion {
   visit?: Visit;
   /** The values of enums that its session has read from another version's data. Only those may be written back. */
   foreign?: Set<string>;
@@ -93,7 +96,7 @@ function titleOf(shape: Shape): string {
   return shape.length ? `an array of ${shape.length}` : `its type ${shape.name}`;
 }
 
-/** Has the bodies of a type's two functions: `(r)` returns a value, and `(w, v, name)` writes one. */
+/** Has the bodies of two functions of a type: `(r)` returns a value, and `(w, v, name)` writes one. */
 type Bodies = [read: string, write: string];
 
 /** The code for some fields of the object `v`, which follow each other in a copy. */
@@ -123,12 +126,54 @@ class Compiler {
     return `if (!(${fits})) misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
   }
 
+  /** Returns a statement after which the variable `v` fits a scalar. */
+  private fit(shape: Shape, scalar: Scalar, v: string, name: string): string {
+    if (shape.kind === 'bool') return this.check(shape, scalar.fits(v), v, name);
+    return `if (!(${scalar.fits(v)})) ${v} = convert(hooks, ${v}, ${quote(shape.kind)}, ${name}) ??
+      misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
+  }
+
+  /** Returns an expression for Codec.inRange of `v`. */
+  private inRange(shape: Shape, v: string): string {
+    const range = ranges[shape.kind];
+    if (range) return `${v} > ${range[0] - 1} && ${v} < ${range[1] + 1}`;
+    if (shape.kind.startsWith('float')) return `${v} === ${v}`;
+    return shape.elem || shape.fields ? `inRange${this.indexOf(shape)}(${v})` : 'true';
+  }
+
+  /** Returns the body of Codec.inRange. */
+  rangeCheck(shape: Shape): string {
+    const ofFields = ({ fields = [] }: Shape): string =>
+      ['true', ...fields.map(([key, field]) => this.inRange(field.shape, `v[${quote(key)}]`))].join(' && ');
+    const element = shape.elem && this.inRange(shape.elem, 'x');
+    if (element === 'true') return 'return true;';
+    switch (shape.kind) {
+      case 'struct':
+        return `return ${ofFields(shape)};`;
+      case 'union': {
+        const cases = [...shape.variants!].map(([kind, its]) => `case ${quote(kind)}: return ${ofFields(its)};`);
+        return `switch (v.kind) { ${cases.join('\n')} } return false;`;
+      }
+      case 'optional':
+        return `const x = v; return x == null || ${element};`;
+      case 'list':
+      case 'array':
+        return `for (let i = 0; i < v.length; i++) { const x = v[i]; if (!(${element})) return false; } return true;`;
+      case 'map':
+        return `for (const x of v.values()) if (!(${element})) return false; return true;`;
+      case 'collection':
+        return `return collections[${this.collections.indexOf(shape)}].inRange(v);`;
+      default:
+        return `return ${this.inRange(shape, 'v')};`;
+    }
+  }
+
   bodies(shape: Shape): Bodies {
     const scalar = scalars[shape.kind];
     if (scalar) {
       return [
         `const view = r.view, at = r.at; r.at += ${scalar.size}; return ${scalar.read('at')};`,
-        `${this.check(shape, scalar.fits('v'))} const at = w.reserve(${scalar.size}), view = w.view;
+        `${this.fit(shape, scalar, 'v', 'name')} const at = w.reserve(${scalar.size}), view = w.view;
         ${scalar.write('at', 'v')}`,
       ];
     }
@@ -181,13 +226,16 @@ class Compiler {
   }
 
   private map(shape: Shape, key: Shape, elem: Shape): Bodies {
+    // A key is not converted, or two could become one.
+    const exact = this.check(key, scalars[key.kind]?.fits('key') ?? 'true', 'key', 'keyName');
     return [
       `const map = new Map();
       for (let n = r.uint32(); n > 0; n--) map.set(${this.read(key)}, ${this.read(elem)});
       return map;`,
       `${this.check(shape, 'v instanceof Map')} const keyName = 'a key of ' + name, element = 'a value of ' + name;
       w.uint32(v.size);
-      for (const [key, value] of v) { ${this.write(key, 'key', 'keyName')} ${this.write(elem, 'value', 'element')} }`,
+      for (const [key, value] of v) {
+        ${exact} ${this.write(key, 'key', 'keyName')} ${this.write(elem, 'value', 'element')} }`,
     ];
   }
 
@@ -202,7 +250,7 @@ class Compiler {
       const value = `v[${quote(key)}]`;
       values.push(scalar ? scalar.read(`${at} + ${size}`) : this.read(field));
       if (scalar) {
-        fixed.push(`{ const x = ${value}; ${this.check(field, scalar.fits('x'), 'x', name)}
+        fixed.push(`{ let x = ${value}; ${this.fit(field, scalar, 'x', name)}
           ${scalar.write(`at + ${size}`, 'x')} }`);
         size += scalar.size;
       } else {
@@ -292,6 +340,7 @@ export function evaluate(body: string): Linker {
 export function compile(
   shapes: readonly (Shape | undefined)[],
   marked: ReadonlySet<Shape>,
+  save: Shape | undefined,
   hooks: Hooks,
   link: typeof evaluate,
 ): Codec[] {
@@ -299,11 +348,13 @@ export function compile(
   const compiler = new Compiler((shape) => indexes.get(shape)!, marked);
   const functions = shapes.map((shape, i) => {
     const [read, write] = shape ? compiler.bodies(shape) : ['', ''];
-    return `function read${i}(r) { ${read} }\nfunction write${i}(w, v, name) { ${write} }`;
+    return `function read${i}(r) { ${read} }
+      function write${i}(w, v, name) { ${shape && shape === save ? `unclamped(hooks, () => { ${write} });` : write} }
+      function inRange${i}(v) { ${shape ? compiler.rangeCheck(shape) : ''} }`;
   });
-  const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i} }`);
+  const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];
-  const tools = { checkInstance, classes: compiler.classes, collections };
+  const tools = { checkInstance, convert, unclamped, classes: compiler.classes, collections };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
     ${[...compiler.classes.map(constructorOf), ...functions].join('\n')}
     return [${codecs.join()}]; };`)(misfit, hooks)(tools);

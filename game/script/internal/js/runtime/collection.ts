@@ -188,6 +188,15 @@ export class CollectionCodec implements Codec {
     return value instanceof this.empty.constructor;
   }
 
+  inRange(value: unknown): boolean {
+    const { changes } = value as Overlay;
+    if (!changes) return true;
+    for (const { element } of changesFrom(changes, undefined)) {
+      if (element !== undefined && !this.elem.inRange(element)) return false;
+    }
+    return true;
+  }
+
   write(to: Writer, value: unknown, name: string): void {
     const { stored, size, changes } = value as Overlay;
     to.uint32(stored?.handle ?? 0);

@@ -1,107 +1,163 @@
-// Finds writes that are lost because they went to a copy of a collection's element. Only development and tests pay for
-// this.
+// Finds writes that are lost because they went to a copy of a collection's element. While a handler runs, it only
+// appends to lists. It looks closer once it has found a copy that has changed.
 
 import type { Key } from '../game/changes.ts';
 import type { Watcher } from '../game/overlay.ts';
+import type { Shape } from '../game/types.ts';
 
-/** How many objects of one handler are watched, and for how many of its calls the line is kept, which is slow. */
-const maxWatched = 1 << 16;
+/** Up to so many values, the reads of one handler are noted. */
+const maxNoted = 1 << 20;
+
+/** For so many of its calls the line is kept, which is slow. */
 const maxSites = 16;
-
-/** An element of a collection, until it is replaced or deleted. Then its copies no longer matter. */
-interface Original {
-  readonly name: string;
-  gone: boolean;
-}
 
 /** One copy of an element. */
 interface Copy {
-  readonly of: Original;
+  readonly collection: object;
+  readonly key: Key;
+  readonly shape: Shape;
   readonly site: Error | undefined;
+  /** Where its objects end in `Copies.noted`. */
+  readonly end: number;
 }
+
+/** An element has been replaced or deleted, or without a key all have. So its earlier copies no longer matter. */
+interface Replacement {
+  readonly collection: object;
+  readonly key: Key | undefined;
+  /** The length of `Copies.noted` then. */
+  readonly at: number;
+}
+
+/** An object of a copy, and its place in `Copies.noted`. */
+type Changed = [copy: Copy, at: number];
+
+type Members = Record<string, unknown>;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-const contentsOf = (value: object): unknown[] => (value instanceof Map ? [...value].flat() : Object.values(value));
-
-/** Visits the objects of a value, but not the elements of collections. `visit` returns whether to look inside. */
-function walk(root: unknown, visit: (value: object, contents: unknown[]) => boolean): void {
-  for (const open = [root]; open.length > 0; ) {
-    const value = open.pop();
-    if (!isObject(value)) continue;
-    const contents = contentsOf(value);
-    if (visit(value, contents) && !('sealModules' in value)) for (const inner of contents) open.push(inner);
+/** Returns the objects of the state, without the elements of collections. */
+function objectsOf(state: unknown): Set<unknown> {
+  const all = new Set([state]);
+  for (const value of all) {
+    if (!isObject(value) || 'sealModules' in value) continue;
+    const members = value instanceof Map ? value.values() : Object.values(value);
+    for (const inner of members) if (isObject(inner)) all.add(inner);
   }
+  return all;
+}
+
+/** Reports whether an object still has the members that `noted` has from `at` up to `end`. */
+function isUnchanged(value: object, noted: unknown[], at: number, end: number): boolean {
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) if (!Object.is(value[i], noted[at++])) return false;
+  } else if (value instanceof Map) {
+    for (const [key, member] of value) if (key !== noted[at++] || !Object.is(member, noted[at++])) return false;
+  } else {
+    for (const key in value) if (!Object.is((value as Members)[key], noted[at++])) return false;
+  }
+  return at === end;
 }
 
 export class Copies implements Watcher {
   private running = false;
   private sites = 0;
-  private readonly originals = new Map<object, Map<Key, Original>>(); // by collection
-  private readonly watched = new Map<object, { copy: Copy; contents: unknown[] }>();
+  /** For each object of each copy: the object, where the next one begins, and its members. */
+  private noted: unknown[] = [];
+  private copies: Copy[] = [];
+  private replacements: Replacement[] = [];
+
+  /** With `lines`, an error names the line that has got the copy, and not only the handler. */
+  constructor(private readonly lines: boolean) {}
 
   /**
-   * Runs a handler. It throws if that has changed a copy, and has neither stored it, put it elsewhere in the state, nor
-   * replaced or deleted its element. After a refusal, nothing was meant to be stored.
+   * Runs a handler. It calls `lose` if that has changed a copy, and has neither stored it, put it elsewhere in the
+   * state, nor replaced or deleted its element. After a refusal, nothing was meant to be stored.
    */
-  check<T>(state: unknown, handler: () => T): T {
+  check(state: unknown, handler: () => unknown, lose: (error: Error) => void): unknown {
     this.running = true;
     try {
       const result = handler();
-      if (!(isObject(result) && '$refused' in result)) this.findLost(state);
+      const lost = this.copies.length > 0 && !(isObject(result) && '$refused' in result) && this.findLost(state);
+      if (lost) lose(errorOf(lost));
       return result;
     } finally {
       this.running = false;
       this.sites = 0;
-      this.originals.clear();
-      this.watched.clear();
+      if (this.copies.length > 0) {
+        this.noted = [];
+        this.copies = [];
+        this.replacements = [];
+      }
     }
   }
 
   site(): Error | undefined {
-    return this.running && this.sites++ < maxSites ? new TypeError() : undefined;
+    return this.lines && this.running && this.sites++ < maxSites ? new TypeError() : undefined;
   }
 
-  copied(collection: object, key: Key, name: string, element: unknown, site: Error | undefined): void {
-    const { originals, watched } = this;
-    if (!this.running || !isObject(element)) return;
-    const byKey = originals.get(collection) ?? new Map<Key, Original>();
-    const copy = { of: byKey.get(key) ?? { name, gone: false }, site };
-    if (watched.size < maxWatched) originals.set(collection, byKey.set(key, copy.of));
-    walk(element, (value, contents) => {
-      const known = watched.get(value);
-      if (known ? known.copy === copy : watched.size >= maxWatched) return false;
-      watched.set(value, { copy, contents });
-      return true;
-    });
-    if (watched.size >= maxWatched && !byKey.has(key)) copy.of.gone = true; // `replaced` would not find it
+  copied(collection: object, key: Key, shape: Shape, element: unknown, site: Error | undefined, stored = false): void {
+    if (!this.running || !isObject(element) || (this.noted.length >= maxNoted && !stored)) return;
+    this.note(shape, element);
+    this.copies.push({ collection, key, shape, site, end: this.noted.length });
   }
 
   replaced(collection: object, key: Key | undefined): void {
-    const byKey = this.originals.get(collection);
-    if (!byKey) return;
-    for (const each of key === undefined ? [...byKey.keys()] : [key]) {
-      const original = byKey.get(each);
-      if (original) original.gone = true;
-      byKey.delete(each);
+    if (this.copies.length > 0) this.replacements.push({ collection, key, at: this.noted.length });
+  }
+
+  /** Notes an object, and the declared ones inside it. */
+  private note(shape: Shape, value: unknown): void {
+    if (!isObject(value)) return;
+    const { noted } = this;
+    const { kind, elem, fields = [] } = shape.variants?.get((value as Members)['kind'] as string) ?? shape;
+    if (kind === 'optional') return this.note(elem!, value);
+    const start = noted.push(value, 0);
+    if (Array.isArray(value)) for (let i = 0; i < value.length; i++) noted.push(value[i]);
+    else if (value instanceof Map) for (const [key, member] of value) noted.push(key, member);
+    else for (const key in value) noted.push((value as Members)[key]);
+    const end = noted.length;
+    noted[start - 1] = end;
+    if (elem && kind !== 'collection') for (let i = start; i < end; i++) this.note(elem, noted[i]);
+    for (let i = 0; i < fields.length; i++) {
+      const inner = fields[i]![1].shape;
+      if (inner.elem || inner.fields) this.note(inner, (value as Members)[fields[i]![0]]);
     }
   }
 
-  private findLost(state: unknown): void {
-    let inState: Set<object> | undefined;
-    for (const [value, { copy, contents }] of this.watched) {
-      if (copy.of.gone) continue;
-      const now = contentsOf(value);
-      if (now.length === contents.length && now.every((member, i) => Object.is(member, contents[i]))) continue;
-      if (!inState) {
-        const all = (inState = new Set<object>());
-        walk(state, (part) => all.size < all.add(part).size);
+  private findLost(state: unknown): Copy | undefined {
+    const { noted } = this;
+    let changed: Changed[] = [];
+    let at = 0;
+    for (const copy of this.copies) {
+      for (; at < copy.end; at = noted[at + 1] as number) {
+        if (!isUnchanged(noted[at] as object, noted, at + 2, noted[at + 1] as number)) changed.push([copy, at]);
       }
-      if (inState.has(value)) continue;
-      const error = copy.site ?? new TypeError();
-      error.message = `a write to a collection's ${copy.of.name} is lost, because get, set and loops copy elements: ` +
-        'change it inside update(key, (element) => { ... }), or only try a change on your own copy, as { ...element }';
-      throw error;
     }
+    if (changed.length > 0) changed = this.withoutReplaced(changed);
+    if (changed.length === 0) return undefined;
+    const latest = new Map<unknown, number>(); // an object that is stored again belongs to that element
+    for (at = 0; at < noted.length; at = noted[at + 1] as number) latest.set(noted[at], at);
+    changed = changed.filter(([, place]) => latest.get(noted[place]) === place);
+    if (changed.length === 0) return undefined;
+    const inState = objectsOf(state);
+    return changed.find(([, place]) => !inState.has(noted[place]))?.[0];
   }
+
+  private withoutReplaced(changed: Changed[]): Changed[] {
+    const last = new Map<object, Map<Key | undefined, number>>();
+    for (const { collection, key, at } of this.replacements) {
+      last.set(collection, (last.get(collection) ?? new Map<Key | undefined, number>()).set(key, at));
+    }
+    return changed.filter(([{ collection, key }, at]) => {
+      const byKey = last.get(collection);
+      return Math.max(byKey?.get(key) ?? 0, byKey?.get(undefined) ?? 0) <= at;
+    });
+  }
+}
+
+function errorOf({ shape, site: error = new TypeError() }: Copy): Error {
+  error.message = `a write to a collection's ${shape.name} is lost, because get, set and loops copy elements: ` +
+    'change it inside update(key, (element) => { ... }), or only try a change on your own copy, as { ...element }';
+  return error;
 }

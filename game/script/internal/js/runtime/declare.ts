@@ -9,6 +9,7 @@ import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { type Reader, Writer } from './buffer.ts';
 import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
 import { readRuns } from './collection.ts';
+import { Numbers } from './numbers.ts';
 import { protocol } from './protocol.ts';
 import type { Link } from './tick.ts';
 
@@ -122,7 +123,7 @@ export class Program {
   readonly input: Declared | undefined;
   readonly bots: Declared | undefined;
   readonly codecs: Codec[];
-  readonly hooks: Hooks = {};
+  readonly hooks: Hooks = { numbers: Numbers.Exact };
 
   private readonly shapes: (Shape | undefined)[] = [undefined];
   private readonly indexes = new Map<Shape, number>();
@@ -152,7 +153,8 @@ export class Program {
     for (const h of this.handlers) {
       if (h.role === 'sees' || h.role === 'playerSave') this.marked.add(h.argument!.shape);
     }
-    this.codecs = compile(this.shapes, this.marked, this.hooks, link);
+    const save = this.handlers.find((h) => h.role === 'playerSave')?.argument?.shape;
+    this.codecs = compile(this.shapes, this.marked, save, this.hooks, link);
   }
 
   private add(shape: Shape | undefined): void {
@@ -184,6 +186,11 @@ export class Program {
 
   writeState(to: Writer, state: unknown): void {
     this.codecOf(this.game.state).write(to, state, 'the state');
+  }
+
+  /** Is Codec.inRange for the state. */
+  inRange(state: unknown): boolean {
+    return this.codecOf(this.game.state).inRange(state);
   }
 
   /** Returns the index of a type that the game has declared, or 0. */

@@ -9,12 +9,29 @@ export interface GameHost {
   take(exported: unknown): void;
   /** Precedes each assignment to a variable of the author's modules. */
   assign?(name: string): void;
+  /** Is told of a position at which the author's code reads `Date.now`. */
+  readsDate?(at: string): void;
   /** Returns the exports of a private file, or of one of other games, in a browser. */
   hidden?(file: string, ofGames: boolean): object;
 }
 
 /** Runs that code. It returns the values of the author's modules' variables, and of those that they import. */
 export type Wrapped = (host: GameHost, ...globals: unknown[]) => Promise<Record<'own' | 'theirs', () => unknown[]>>;
+
+/**
+ * The globals that game logic has as they are: those of the language and of the web whose results follow from their
+ * arguments. It gets `replacements` for some others, and lacks the rest, also those that a later Node.js adds.
+ */
+export const allowed: ReadonlySet<string> = new Set(
+  `globalThis global undefined NaN Infinity eval isFinite isNaN parseFloat parseInt decodeURI decodeURIComponent
+  encodeURI encodeURIComponent escape unescape Object Function Array Number Boolean String Symbol BigInt RegExp JSON
+  Math Proxy Reflect Iterator Map Set WeakMap WeakSet DisposableStack AsyncDisposableStack Error AggregateError
+  EvalError RangeError ReferenceError SuppressedError SyntaxError TypeError URIError ArrayBuffer DataView Atomics
+  Int8Array Int16Array Int32Array BigInt64Array Uint8Array Uint8ClampedArray Uint16Array Uint32Array BigUint64Array
+  Float16Array Float32Array Float64Array WebAssembly Buffer atob btoa structuredClone TextEncoder TextDecoder URL
+  URLSearchParams URLPattern DOMException Event CustomEvent EventTarget AbortController AbortSignal Blob
+  clearTimeout clearInterval clearImmediate`.split(/\s+/),
+);
 
 /** Returns a function that throws. */
 export function forbidden(name: string, advice: string): () => never {
@@ -43,6 +60,56 @@ function temporal(present: () => number): object | undefined {
   return Object.create(real, { Now: { value: Now } }) as object;
 }
 
+type Class = new (...parts: unknown[]) => object;
+
+/**
+ * Returns what takes the place of a built-in class, also as the `constructor` of its instances. It is a subclass if the
+ * realm is `shared` with a page, whose own classes must not change.
+ */
+function standIn(real: Function, shared: boolean, traps: ProxyHandler<Class>): Class {
+  let base = real as Class;
+  if (shared) {
+    base = class extends (real as Class) {
+      static override [Symbol.hasInstance](value: unknown): boolean {
+        // The browser makes instances of the real class, as in structuredClone.
+        return Function.prototype[Symbol.hasInstance].call(this === proxy ? real : this, value);
+      }
+    };
+    replace(base, 'name', real.name);
+  }
+  const proxy: Class = new Proxy(base, traps);
+  replace(base.prototype, 'constructor', proxy);
+  return proxy;
+}
+
+/** Sets a property that loops do not see. */
+export function replace(owner: object, name: PropertyKey, value: unknown): void {
+  Object.defineProperty(owner, name, { value, writable: true, configurable: true });
+}
+
+/** Returns `Intl` with the clock `present`. Its formats of dates default to the language and the zone of a server. */
+function intl(present: () => number, shared: boolean): object {
+  const { format, formatToParts } = Object.getOwnPropertyDescriptors(Intl.DateTimeFormat.prototype);
+  const DateTimeFormat = standIn(Intl.DateTimeFormat, shared, {
+    apply: (_target, _this, parts): object => new DateTimeFormat(...parts),
+    construct(target, [locales = 'en-US', options], made) {
+      const inUTC: unknown = Object.create(Object(options), { timeZone: { value: options?.timeZone ?? 'UTC' } });
+      return Reflect.construct(target, [locales, inUTC], made);
+    },
+  });
+  Object.defineProperty(DateTimeFormat.prototype, 'format', {
+    configurable: true,
+    get(this: object) {
+      const bound = format.get!.call(this);
+      return (date: number = present()) => bound(date);
+    },
+  });
+  replace(DateTimeFormat.prototype, 'formatToParts', function (this: object, date: number = present()) {
+    return formatToParts.value!.call(this, date);
+  });
+  return Object.create(Intl, { DateTimeFormat: { value: DateTimeFormat, writable: true, configurable: true } });
+}
+
 export interface Replacements {
   /** For `Math.random`. */
   readonly random: () => number;
@@ -52,8 +119,15 @@ export interface Replacements {
   readonly globals: Record<string, unknown>;
 }
 
-/** Returns the replacements, and changes nothing. `running` returns nothing while the game is being loaded. */
-export function replacements(running: () => Runtime | undefined, log: (...parts: unknown[]) => void): Replacements {
+/**
+ * Returns the replacements. `running` returns nothing while the game is being loaded. It changes the prototypes of the
+ * classes that it replaces, unless the realm is `shared`.
+ */
+export function replacements(
+  running: () => Runtime | undefined,
+  log: (...parts: unknown[]) => void,
+  shared: boolean,
+): Replacements {
   let seed = 1; // some packages draw numbers while they load
   const random = (): number => running()?.rand.float() ?? (seed = (seed * 48271) % 0x7fffffff) / 0x7fffffff;
   const now = (): number => running()?.tick?.milliseconds() ?? 0;
@@ -64,15 +138,16 @@ export function replacements(running: () => Runtime | undefined, log: (...parts:
   const noRandom = forbidden('crypto', 'use t.rand or t.newID');
   const quiet = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]));
   const globals: Record<string, unknown> = {
-    Date: new Proxy(Date, {
-      apply: (target) => new target(present()).toUTCString(),
+    Date: standIn(Date, shared, {
+      apply: (target) => (new target(present()) as Date).toUTCString(),
       construct: (target, parts, made) => Reflect.construct(target, parts.length > 0 ? parts : [present()], made),
       get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
     }),
     Temporal: temporal(present),
+    Intl: intl(present, shared),
     performance: { now },
     // An async function has been compiled to a call of this.
-    Promise: new Proxy(Promise, {
+    Promise: standIn(Promise, shared, {
       construct: (target, parts, made) => (running() ? noPromise() : Reflect.construct(target, parts, made)),
     }),
     // The glue of WebAssembly makes these while it loads. They never call back.

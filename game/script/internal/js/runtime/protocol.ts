@@ -2,7 +2,7 @@
 // A value is the index of its type, and then its copy.
 
 /** The version of all that a bundle and the server say to each other; see declaration.Protocol. */
-export const protocol = 2;
+export const protocol = 3;
 
 /** The parts of a request. */
 export const enum Op {
@@ -58,6 +58,7 @@ export const enum Item {
   AskSaw, // the player, whether the state has just been sent, the index of a type, and a list of it
 
   Spent, // the index of a call that has taken long, and its µs
+  Misfit, // the text about a value that was not kept as the handler had it
 }
 
 /** What an engine does while it is in no call of the request; see Host.progress. */

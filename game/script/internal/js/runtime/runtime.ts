@@ -10,6 +10,7 @@ import type { Reader, Writer } from './buffer.ts';
 import type { Hooks } from './codec.ts';
 import type { Copies } from './copies.ts';
 import type { Declared, Program, Run } from './declare.ts';
+import { convert, Numbers } from './numbers.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
 import { type Link, readBot, RunningTick, stringify } from './tick.ts';
@@ -22,6 +23,8 @@ export interface Session {
   ran?: Declared[];
   state?: unknown;
   tick?: RunningTick;
+  /** The match has a format without behavior.FittedValues. */
+  earlier?: boolean;
   collections?: Hooks['collections'];
   foreign?: Set<string>; // see Hooks
 }
@@ -56,6 +59,9 @@ const noSession: Session = {};
 const notable = 1;
 
 export class Runtime implements Link {
+  /** Whose request is in progress. A browser has several runtimes for one game. */
+  private static serving: Runtime | undefined;
+
   readonly rand = new Generator();
   /** Of the request in progress, if it has one. */
   tick: RunningTick | undefined;
@@ -66,15 +72,46 @@ export class Runtime implements Link {
   private session = noSession; // of that request
   private player = 0; // whose input is running
   private told = 0; // and whose the response's last effects are
+  private problem = ''; // the first of the request; see report
+  private printed = ''; // the last that had no tick
 
   constructor(
     private readonly programs: readonly Program[],
     private readonly host: Host,
     private readonly copies?: Copies, // that watches the collections
+    private readonly strict = false, // in development and tests; see lose
   ) {
     this.out = host.out;
     this.program = programs[0]!;
-    for (const program of programs) program.attach(this);
+    for (const program of programs) {
+      program.attach(this);
+      program.hooks.report = (problem) => this.report(problem);
+    }
+    this.program.game.state.shape.watchFields?.((problem, ofClass) => {
+      if (ofClass) Runtime.serving?.lose(new TypeError(problem));
+      else Runtime.serving?.report(problem);
+    });
+  }
+
+  /** Tells the operator of a value that is not kept as a handler has it. */
+  private report(problem: string): void {
+    this.problem ||= problem;
+  }
+
+  /**
+   * Throws for data that a handler would lose. What sets up a match runs again whenever a stored one is loaded, and has
+   * no format. So that only reports it, as a match of an earlier format does.
+   */
+  private readonly lose = (error: Error): void => {
+    if (this.strict || (this.tick && !this.session.earlier)) throw error;
+    this.report(error.message);
+  };
+
+  private sendProblem(): void {
+    const { problem, tick } = this;
+    if (!problem || tick?.predicting) return;
+    if (tick) return this.effect(Item.Misfit, (to) => to.string(problem));
+    if (problem !== this.printed) console.error((this.printed = problem));
   }
 
   effect(item: Item, write?: (to: Writer) => void): void {
@@ -114,12 +151,16 @@ export class Runtime implements Link {
   /** Appends the response to the request that `from` has up to `end`. `last` says that the session ends with it. */
   serve(session: Session, from: Reader, end: number, last: boolean): void {
     const { progress } = this.host;
+    const outer = Runtime.serving;
+    Runtime.serving = this;
     this.session = session;
     this.program = session.program ?? this.programs[0]!;
     this.tick = session.tick;
     this.program.hooks.foreign = session.foreign;
     this.program.hooks.collections = session.collections;
+    this.program.hooks.numbers = session.earlier ? Numbers.Exact : Numbers.Truncated;
     this.player = this.told = 0;
+    this.problem = '';
     this.rand.ready = this.rand.drawn = false;
     try {
       for (let calls = 0; from.at < end; ) {
@@ -129,6 +170,7 @@ export class Runtime implements Link {
         else this.perform(op, session, from, last);
       }
       this.returnRand();
+      this.sendProblem();
     } catch (thrown) {
       const [text, at] = this.host.explain(thrown);
       this.returnRand();
@@ -138,6 +180,7 @@ export class Runtime implements Link {
         to.string(at);
       });
     } finally {
+      Runtime.serving = outer;
       if (!last) session.tick?.outlast();
       this.tick = undefined;
       this.session = noSession;
@@ -172,12 +215,15 @@ export class Runtime implements Link {
       case Op.Game:
         this.program = session.program = this.programs[from.uint32()]!;
         this.program.hooks.foreign = undefined;
+        this.program.hooks.numbers = Numbers.Truncated;
         return;
       case Op.Open:
         session.state = program.readState(from);
         session.ran = [];
         return;
       case Op.Tick:
+        session.earlier = from.bool();
+        if (session.earlier) program.hooks.numbers = Numbers.Exact;
         this.tick = session.tick = new RunningTick(this, session.state, from);
         return;
       case Op.Rand:
@@ -201,7 +247,22 @@ export class Runtime implements Link {
   }
 
   private checked(run: Run, state: unknown, all: unknown[]): unknown {
-    return this.copies!.check(state, () => run(...all));
+    return this.copies!.check(state, () => run(...all), this.lose);
+  }
+
+  /**
+   * The state is copied once, after all handlers of a tick. So the step may have its numbers clamped only if the others
+   * have left all in range. Otherwise the copy fails, and the server finds the event to blame.
+   */
+  private beginStep(): void {
+    const { earlier, ran = [], state } = this.session;
+    if (earlier) return;
+    try {
+      if (ran.length > 1 && !this.program.inRange(state)) return;
+    } catch {
+      return; // the copy names the value that has another type
+    }
+    this.program.hooks.numbers = Numbers.Clamped;
   }
 
   sendState(): void {
@@ -227,10 +288,11 @@ export class Runtime implements Link {
     const { tick, rand } = this;
     const { ready } = rand;
     this.tick = undefined;
+    if (!this.session.earlier) this.program.hooks.numbers = Numbers.Truncated; // the step is over
     rand.ready = false;
     this.host.progress[0] = Progress.Unknown;
     try {
-      const wanted = count(bots.run(state)); // it may ask for a collection's elements
+      const wanted = this.count(bots.run(state)); // it may ask for a collection's elements
       this.effect(Item.Bots, (to) => to.uint32(wanted));
     } catch {
       // The server asks by itself then, and the exception costs no event.
@@ -251,6 +313,7 @@ export class Runtime implements Link {
       return this.effect(Item.Result, (to) => codec.write(to, save, 'the save'));
     }
     const { run } = h;
+    if (h.role === 'step') this.beginStep();
     const all = this.argumentsOf(h, state, number, from);
     const result = this.copies && !reading.has(h.role) ? this.checked(run, state, all) : run(...all);
     if (isRefusal(result)) {
@@ -267,12 +330,21 @@ export class Runtime implements Link {
       }
       this.effect(Item.Result, (to) => to.string(stringify(result)));
     } else if (h.role === 'scores') {
-      this.effect(Item.Result, (to) => writeScores(to, result as Score[]));
+      this.effect(Item.Result, (to) => writeScores(program.hooks, to, result as Score[]));
     } else if (h.role === 'bots') {
-      this.effect(Item.Result, (to) => to.uint32(count(result)));
+      this.effect(Item.Result, (to) => to.uint32(this.count(result)));
     } else if (h.role === 'nextDeadline') {
-      this.effect(Item.Result, (to) => to.uint32(whole(result, 'the result of nextDeadline')));
+      this.effect(Item.Result, (to) => to.uint32(this.whole(result, 'the result of nextDeadline')));
     }
+  }
+
+  private whole(result: unknown, name: string): number {
+    return whole(convert(this.program.hooks, result, 'uint32', name) ?? result, name);
+  }
+
+  /** Returns the result of `bots`, of which any number below 0 means none. */
+  private count(bots: unknown): number {
+    return this.whole(typeof bots === 'number' ? Math.max(bots, 0) : bots, 'the result of bots');
   }
 
   private argumentsOf(h: Declared, state: unknown, number: number, from: Reader): unknown[] {
@@ -391,9 +463,4 @@ function note({ ran }: Session, h: Declared): Declared {
 /** Is declaration.Handler.Title. */
 function titleOf({ role, name, argument, service, version }: Declared): string {
   return `${role} ${name ?? service?.name ?? version ?? (role === 'timer' ? argument!.shape.name : '')}`.trim();
-}
-
-/** Returns the result of `bots`, of which any number below 0 means none. */
-function count(bots: unknown): number {
-  return whole(typeof bots === 'number' ? Math.max(bots, 0) : bots, 'the result of bots');
 }

@@ -9,6 +9,7 @@ import type { AnyType, Type } from '../game/types.ts';
 import { points, readEntry, readPlayer, readRoster, whole, writeScores } from './arguments.ts';
 import { Reader, Writer } from './buffer.ts';
 import type { Program } from './declare.ts';
+import { Numbers, unclamped } from './numbers.ts';
 import { Ending, Item } from './protocol.ts';
 import type { Generator } from './rand.ts';
 
@@ -27,6 +28,11 @@ export interface Link {
 function writeValue({ program }: Link, to: Writer, type: AnyType | undefined, value: unknown, name: string): void {
   to.uint32(program.indexOf(type));
   program.codecOf(type).write(to, value, name);
+}
+
+/** Is writeValue for what changes hands. */
+function writeGoods(link: Link, to: Writer, type: AnyType, value: unknown, name: string): void {
+  unclamped(link.program.hooks, () => writeValue(link, to, type, value, name));
 }
 
 let copyBuffer: Writer | undefined;
@@ -88,7 +94,7 @@ export class RunningTick implements Tick, Sender {
     this.#lags = undefined;
   }
 
-  /** Returns what `Date.now` does: the date, or without a clock the time since the match began. */
+  /** Returns what `Date.now` and `performance.now` do: the date, or without a clock the time since the match began. */
   milliseconds(): number {
     return this.#link.program.game.rules.def.clock ? this.#date : Math.floor((1000 * this.n) / this.hz);
   }
@@ -133,7 +139,7 @@ export class RunningTick implements Tick, Sender {
     this.#need('lineup', 'lineup');
     const { program } = this.#link;
     const scores = program.game.rules.scores?.(copyOfState(program, this.#state)) ?? [];
-    const from = this.#link.ask(Item.AskLineup, (to) => writeScores(to, scores));
+    const from = this.#link.ask(Item.AskLineup, (to) => writeScores(program.hooks, to, scores));
     return Array.from({ length: from.uint32() }, () => readEntry(from));
   }
 
@@ -264,7 +270,7 @@ export class RunningTick implements Tick, Sender {
       to.bool(existing);
       to.uint32(players.length);
       for (const player of players) to.uint32(whole(player, 'a player of a transfer'));
-      writeValue(this.#link, to, kind.type, data, 'the data of a transfer');
+      writeGoods(this.#link, to, kind.type, data, 'the data of a transfer');
     });
   }
 
@@ -279,7 +285,7 @@ export class RunningTick implements Tick, Sender {
       to.bool(sender !== null);
       to.string(sender ?? '');
       to.string(text(recipient, "the recipient's id"));
-      writeValue(this.#link, to, kind.type, value, 'the value of a grant');
+      writeGoods(this.#link, to, kind.type, value, 'the value of a grant');
     });
   }
 
@@ -306,7 +312,7 @@ export class RunningTick implements Tick, Sender {
   }
 
   finalScore(player: number, score: number): void {
-    this.#about(Item.FinalScore, player, (to) => to.uint32(points(score)));
+    this.#about(Item.FinalScore, player, (to) => to.uint32(points(this.#link.program.hooks, score)));
   }
 
   lock(on: boolean): void {
@@ -340,7 +346,9 @@ export class RunningTick implements Tick, Sender {
     this.#end(Ending.CallOffMatch, result);
   }
 
-  #points(best: boolean, board: string, playerID: string, amount: number): void {
+  #points(best: boolean, board: string, playerID: string, given: number): void {
+    const exact = this.#link.program.hooks.numbers === Numbers.Exact || typeof given !== 'number';
+    const amount = exact ? given : Math.trunc(given);
     if (!Number.isSafeInteger(amount)) throw new TypeError(`the points are ${amount}, but must be an integer`);
     this.#link.effect(Item.Points, (to) => {
       to.bool(best);

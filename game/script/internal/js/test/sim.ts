@@ -217,9 +217,11 @@ export class Sim<S, C = Commands<S>, I = object> {
   /** Changes the state, as if a handler had. It throws if a value does not fit its type, or a write is lost. */
   edit(change: (state: S) => void): void {
     const { state } = this;
-    const copies = new Copies();
+    const copies = new Copies(true);
     programOf(this.game).watchCopies(copies);
-    copies.check(state, () => change(state));
+    copies.check(state, () => change(state), (error) => {
+      throw error;
+    });
     const to = new Writer();
     programOf(this.game).codecOf(this.game.state).write(to, state, 'the state');
     this.ask('setState', { state: Buffer.from(to.bytes.subarray(0, to.at)).toString('base64') });

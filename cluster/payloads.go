@@ -7,6 +7,8 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // truncatedCounter names the counter of a field among Node.troubles.
@@ -15,9 +17,9 @@ func truncatedCounter(game, field string) string { return "truncated " + game + 
 // payloadProblems has a line for each field whose strings players have recently got only in part.
 func (n *Node) payloadProblems(add func(kind, format string, args ...any)) {
 	for _, def := range n.cfg.Games {
-		advice := fmt.Sprintf("shorten them to %d bytes, or set Def.LargePayloads", game.MaxText)
-		if def.LargePayloads {
-			advice = fmt.Sprintf("shorten them to %d bytes", game.MaxLargePayload)
+		advice := fmt.Sprintf("shorten them to %d bytes", game.MaxLargePayload)
+		if loop.StringsWaitForFormat(def, n.upgrade.Format()) {
+			advice = fmt.Sprintf("confirm the upgrade with --confirm-format %d", journal.Latest())
 		}
 		counts := n.stats[def.Name].Truncated()
 		for _, field := range slices.Sorted(maps.Keys(counts)) {

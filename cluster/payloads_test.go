@@ -25,6 +25,7 @@ func TestTruncatedStringsAreProblems(t *testing.T) {
 		want   []string
 	}{
 		{false, journal.Previous, []string{truncated}},
+		{false, journal.Latest(), nil},
 		{true, journal.Latest(), nil},
 		{true, journal.Previous, nil},
 	} {

@@ -63,8 +63,9 @@ func (n *Node) updateSave(ctx context.Context, player, name string, change saves
 		return err
 	}
 	holder, err := n.progress.Saves.UpdateSave(ctx, player, name, func(save []byte, writer int) ([]byte, error) {
+		stored := len(save)
 		save, err := change(save, writer)
-		if err == nil && len(save) > limit {
+		if err == nil && len(save) > max(limit, stored) {
 			err = fmt.Errorf("save %s is too large: %d bytes, the maximum is %d", name, len(save), limit)
 		}
 		return save, err

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// MaxText is the maximum length of a text field's string, in bytes, unless the game has Def.LargePayloads.
+// MaxText is the length of a text field's string that every client supports, in bytes. The limit is [MaxLargePayload].
 const MaxText = 1024
 
 // CutText returns the longest prefix of s that has at most n bytes and does not end inside a UTF-8 character. Use it
@@ -43,11 +43,12 @@ type texts struct {
 	numbers map[string]int32
 	private map[string]int32 // see PrivateText
 	known   map[int32]*text
-	last    int32  // number given
-	now     uint32 // counts Reset
-	cut     int    // bytes of the longest one since Reset that was cut
-	cuts    int    // their number
-	large   bool   // see AllowLargeTexts
+	last    int32          // number given
+	now     uint32         // counts Reset
+	cut     int            // bytes of the longest one since Reset that was cut
+	cuts    int            // their number
+	excess  map[string]int // by the text of each, the bytes that are cut off
+	large   bool           // see AllowLargeTexts
 
 	blocks uint64   // serials given; blocks belong here because they refer to the numbers
 	spare  []*Block // that nobody refers to
@@ -65,8 +66,8 @@ const textLife = 1024
 // with the first row that uses it.
 //
 // Keep the string in the match's state, not the value: values are local to r, and differ between nodes. A string longer
-// than [MaxText] bytes, or [MaxLargePayload] with Def.LargePayloads, is truncated at a character boundary, and
-// [Rows.Check] reports an error.
+// than [MaxLargePayload] bytes is truncated at a character boundary, and [Rows.Check] reports an error. A server undoes
+// the event that has made it so long.
 func (r *Rows) Text(s string) int32 { return r.texts.number(s, false) }
 
 // PrivateText is like [Rows.Text], but for rows that not everybody receives. Text assigns consecutive values, from
@@ -75,7 +76,7 @@ func (r *Rows) Text(s string) int32 { return r.texts.number(s, false) }
 func (r *Rows) PrivateText(s string) int32 { return r.texts.number(s, true) }
 
 // AllowLargeTexts raises the limit of texts in r and its copies from [MaxText] to [MaxLargePayload]. The server calls
-// it for a game with Def.LargePayloads.
+// it, except for a match of an earlier format.
 func (r *Rows) AllowLargeTexts() { r.texts.large = true }
 
 func (t *texts) limit() int {
@@ -94,7 +95,12 @@ func (t *texts) number(s string, private bool) int32 {
 	}
 	if limit := t.limit(); len(s) > limit {
 		t.cut, t.cuts = max(t.cut, len(s)), t.cuts+1
+		over := len(s) - limit
 		s = s[:limit+1]
+		if t.excess == nil {
+			t.excess = map[string]int{}
+		}
+		t.excess[s] = max(t.excess[s], over)
 	}
 	if t.known == nil {
 		t.numbers, t.private, t.known = map[string]int32{}, map[string]int32{}, map[int32]*text{}
@@ -143,6 +149,7 @@ func (r *Rows) TextOf(value int32) string {
 // reset forgets now and then what rows do not refer to any more.
 func (t *texts) reset() {
 	t.cut, t.cuts = 0, 0
+	t.excess = nil
 	if t.now++; t.now%textLife != 0 {
 		return
 	}
@@ -156,6 +163,15 @@ func (t *texts) reset() {
 			delete(t.known, n)
 		}
 	}
+}
+
+// TruncatedBytes returns how many bytes were cut off strings since Reset. A string counts once, however many fields
+// have it.
+func (r *Rows) TruncatedBytes() (total int) {
+	for _, n := range r.texts.excess {
+		total += n
+	}
+	return total
 }
 
 // TruncatedFields returns the sorted names of the fields in which a string was truncated since Reset, such as
@@ -196,12 +212,9 @@ func (r *Rows) checkTexts() error {
 	if t.cuts == 0 {
 		return nil
 	}
-	where, advice := "", "shorten it"
+	where := ""
 	if fields := r.TruncatedFields(); len(fields) > 0 {
 		where = " in " + strings.Join(fields, ", ")
 	}
-	if !t.large && t.cut <= MaxLargePayload {
-		advice += ", or set Def.LargePayloads"
-	}
-	return errorf("a text of %d bytes was truncated%s: the maximum is %d; %s", t.cut, where, t.limit(), advice)
+	return errorf("a text of %d bytes was truncated%s: the maximum is %d; shorten it", t.cut, where, t.limit())
 }

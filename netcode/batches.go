@@ -1,6 +1,7 @@
 package netcode
 
 import (
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/netcode/internal/fanout"
@@ -20,6 +21,7 @@ const (
 type frames struct {
 	bytes []byte
 	count int
+	large bool // it has a text above schema.MaxText, which not every client can read
 }
 
 // reuse returns an empty sequence with the memory of f, unless that is unusually large.
@@ -31,10 +33,13 @@ func (f frames) reuse() frames {
 }
 
 func (f frames) add(message []byte) frames {
-	return frames{AppendFrame(f.bytes, false, message), f.count + 1}
+	f.bytes = AppendFrame(f.bytes, false, message)
+	f.count++
+	return f
 }
 
 func (f frames) addTexts(w *schema.ServerWriter, texts []schema.Text) frames {
+	f.large = f.large || slices.ContainsFunc(texts, func(t schema.Text) bool { return len(t.Text) > schema.MaxText })
 	for len(texts) > 0 {
 		n := batchLength(texts, func(t *schema.Text) int { return len(t.Text) })
 		f, texts = f.add(w.Texts(texts[:n])), texts[n:]

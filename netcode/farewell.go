@@ -207,6 +207,9 @@ func (w *farewell) opening(x *session, seat *lastSeat, out *schema.ServerWriter)
 
 // finish sends a state and the messages that have not been sent to a session that tell has corked, and ends it.
 func (w *farewell) finish(x *session, seat *lastSeat, state frames, out *schema.ServerWriter) {
+	if state.large && !x.largePayloads {
+		state = frames{} // the result is worth more to them than the advice to update
+	}
 	var unsent []schema.Message
 	for _, k := range seat.messages {
 		if k.number > x.member.sent {
@@ -254,7 +257,8 @@ func (s *finalState) keyframes(to []recipient, out *schema.ServerWriter, send fu
 		w := fan.State(&members[i], f.bytes, nil)
 		f.bytes = append([]byte(nil), w.Texts.Bytes...)
 		for _, frame := range [...][]byte{w.Own.Bytes, w.Shared[0].Bytes, w.Shared[1].Bytes, w.Shared[2].Bytes} {
-			f = frames{append(f.bytes, frame...), f.count + min(len(frame), 1)}
+			f.bytes = append(f.bytes, frame...)
+			f.count += min(len(frame), 1)
 		}
 		send(i, f)
 	}

@@ -152,6 +152,15 @@ func (m *Match) textFrames(x *session, rows *game.Rows) frames {
 	return m.textBatch
 }
 
+// canRead reports whether the client can read some texts, and tells it to update otherwise.
+func (x *session) canRead(texts frames) bool {
+	if texts.large && !x.largePayloads {
+		x.refuse(schema.CloseVersion, outdated)
+		return false
+	}
+	return true
+}
+
 // missing returns the texts that a player's rows refer to and that are not in sent, and adds them there. The result is
 // valid until the next call.
 func (t *texts) missing(sent *textsSent, fan *fanout.Fanout, p *fanout.Member, rows *game.Rows) []schema.Text {

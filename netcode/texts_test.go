@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/client"
 	"github.com/overtime-server/overtime/netcode/token"
+	"github.com/overtime-server/overtime/schema"
 )
 
 // quiz shows a question to all and a hint to each player.
@@ -152,4 +153,34 @@ func TestTextsAreSentOnce(t *testing.T) {
 	if none := newTexts([]game.Kind{{Fields: []game.Field{{Bits: 8}}}}); none.fields != nil {
 		t.Error("a game without texts pays for them")
 	}
+}
+
+// A client that cannot read long strings plays until it would get one.
+func TestOnlyALongStringTellsAClientToUpdate(t *testing.T) {
+	for _, supports := range []bool{false, true} {
+		virtual(t, nil, func(t *testing.T, _ context.Context, e *edge) {
+			e.match("m", func(c *loop.Config) {
+				c.Game = quizDef()
+				c.Game.New = func(game.Setup) (game.Match, error) { return &epic{}, nil }
+			})
+			raw, r := e.rawHello(schema.Hello{Token: e.token("m", "a"), LargePayloads: supports})
+			after(time.Second)
+			if raw.told.Load() || r.count(isWelcome) != 1 {
+				t.Fatalf("closed with %v", e.srv.stats.Closes())
+			}
+			after(time.Second)
+			if !supports {
+				r.expect(t, schema.CloseVersion)
+			} else if raw.told.Load() {
+				t.Errorf("closed with %v", e.srv.stats.Closes())
+			}
+		})
+	}
+}
+
+// epic has a string that exceeds game.MaxText after 45 ticks.
+type epic struct{ novel }
+
+func (e *epic) Rows(r *game.Rows) {
+	r.Put(game.All, 0, 0)[0] = r.Text(fmt.Sprintf("%0*d", game.MaxText-45+int(e.Tick), 0))
 }

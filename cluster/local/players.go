@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -89,6 +90,6 @@ func (m *Match) admit(_ context.Context, in *netcode.Match, a *loop.Attach) (err
 		return fmt.Errorf("%w: it is paused", netcode.ErrBusy) // and the game has yet to save what they have left with
 	}
 	head := in.Header()
-	a.Who.Save, err = m.archive.save(a.Who.ID, head.SaveLimit())
+	a.Who.Save, err = m.archive.save(a.Who.ID, head.SaveLimitFor(game.MaxLargeSave))
 	return err
 }

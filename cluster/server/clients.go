@@ -68,7 +68,7 @@ func (c *Call) reportBreaks(old, current contract.Contract, released []contract.
 	case current.LargePayloads && !old.LargePayloads:
 		warn("Def.LargePayloads is new; %s are told to update if their library is too old for it", clients)
 	case old.LargePayloads && !current.LargePayloads:
-		warn("Def.LargePayloads is gone; %s can no longer send long commands, and get long strings truncated", clients)
+		warn("Def.LargePayloads is gone; %s can no longer send long commands", clients)
 	}
 	switch differs := !refused && contract.StaticDiffers(old, current); {
 	case differs && current.Pinned != nil:

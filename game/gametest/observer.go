@@ -38,7 +38,7 @@ func (w *observer) findings() []finding.Finding {
 		w.Found(finding.Finding{
 			Rule: "result-size", Symbol: stateSymbol(w.sim.Match),
 			Problem:     fmt.Sprintf("a result has %d bytes, and players are sent at most %d", size, game.MaxSend),
-			Consequence: "players only learn that the round is over",
+			Consequence: "players get an error instead of the result",
 			Fix:         "keep the details in the state, or send them to your backend with t.Emit",
 		})
 	}

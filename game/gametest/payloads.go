@@ -12,14 +12,18 @@ import (
 // checkCommand warns of a command that no client would send.
 func (s *Sim) checkCommand(data []byte) {
 	if len(data) > s.Def.CommandLimit() {
-		s.warnOfSize("a command is too long for clients to send")
+		advice := ""
+		if !s.Def.LargePayloads {
+			advice = fmt.Sprintf(", or %d with LargePayloads in the game's definition", game.MaxLargePayload)
+		}
+		s.warnOfSize("a command is too long for clients to send", s.Def.CommandLimit(), advice)
 	}
 }
 
-// checkTexts follows a Step. It warns of each field whose string players get only in part.
+// checkTexts follows a Step. It warns of each field whose string is too long.
 func (s *Sim) checkTexts() {
 	for _, field := range s.Rows.TruncatedFields() {
-		s.warnOfSize("a string in " + field + " is truncated for players")
+		s.warnOfSize("a string in "+field+" is too long", game.MaxLargePayload, "")
 	}
 }
 
@@ -27,15 +31,12 @@ func (s *Sim) checkTexts() {
 var printed sync.Map
 
 // warnOfSize logs a problem once. It also prints it, since a Sim has no test to report to.
-func (s *Sim) warnOfSize(problem string) {
+func (s *Sim) warnOfSize(problem string, limit int, advice string) {
 	if slices.Contains(s.warned, problem) {
 		return
 	}
 	s.warned = append(s.warned, problem)
-	text := fmt.Sprintf("%s: the maximum is %d bytes", problem, s.Def.CommandLimit())
-	if !s.Def.LargePayloads {
-		text += fmt.Sprintf(", or %d with LargePayloads in the game's definition", game.MaxLargePayload)
-	}
+	text := fmt.Sprintf("%s: the maximum is %d bytes%s", problem, limit, advice)
 	s.Log(text)
 	if _, again := printed.LoadOrStore(s.Def.Name+text, true); !again {
 		fmt.Fprintf(os.Stderr, "warning: game %s: %s\n", s.Def.Name, text)

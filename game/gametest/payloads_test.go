@@ -23,7 +23,7 @@ type exhibit struct {
 }
 
 func (g *exhibition) hang(t *structs.Tick, _ uint32, text string) error {
-	g.Title = game.CutText(text, game.MaxText) // the same as what players get of the others
+	g.Title = game.CutText(text, game.MaxLargePayload) // the same as what players get of the others
 	g.Lines, g.Notes = []string{"", text}, map[string]string{"a": text}
 	g.Pictures = []exhibit{{t.NewID(), text}}
 	return nil
@@ -37,7 +37,7 @@ func TestTruncatedStringsAreNamed(t *testing.T) {
 		want  []string
 	}{
 		{false, game.MaxText - 10, nil},
-		{false, game.MaxText + 1, fields},
+		{false, game.MaxLargePayload + 1, fields},
 		{true, game.MaxLargePayload - 10, nil},
 		{true, game.MaxLargePayload + 1, fields},
 	} {

@@ -62,6 +62,9 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.LargeSaves {
 		features |= featureLargeSaves
 	}
+	if h.SmallSaves {
+		features |= featureSmallSaves
+	}
 	if h.World {
 		features |= featureWorld
 	}
@@ -99,7 +102,8 @@ const (
 	featureKey        = 1 << 5 // from Format8 on; it follows the name
 	featurePinned     = 1 << 6 // from Format8 on; MinClient and Static follow the key
 	featurePayloads   = 1 << 7 // from Format11 on
-	knownFeatures     = featurePayloads<<1 - 1
+	featureSmallSaves = 1 << 8 // from Format12 on
+	knownFeatures     = featureSmallSaves<<1 - 1
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.

@@ -28,6 +28,8 @@ type Header struct {
 	// LargeSaves says that players' saves have up to game.MaxLargeSave bytes, and that the state hash covers them by
 	// their digests. From Format5 on.
 	LargeSaves bool
+	// SmallSaves says that they have only game.MaxSave bytes otherwise, as in all earlier formats. From Format12 on.
+	SmallSaves bool
 
 	Name  string // of a named match. From Format5 on
 	World bool   // the match sleeps instead of ending when it is empty. From Format5 on
@@ -48,10 +50,22 @@ type Key [32]byte
 
 // SaveLimit returns the maximum size of a player's save in the match, in bytes.
 func (h *Header) SaveLimit() int {
-	if h.LargeSaves {
+	switch {
+	case h.LargeSaves:
 		return game.MaxLargeSave
+	case h.SmallSaves || h.Format < Format12:
+		return game.MaxSave
 	}
-	return game.MaxSave
+	return game.MaxDefaultSave
+}
+
+// SaveLimitFor is SaveLimit for a save that has some bytes already. From Format12 on, what was stored under a higher
+// limit loads and stays: it may change as long as it does not grow.
+func (h *Header) SaveLimitFor(stored int) int {
+	if h.Format < Format12 {
+		return h.SaveLimit()
+	}
+	return min(max(h.SaveLimit(), stored), game.MaxLargeSave)
 }
 
 // HasStore reports whether the match collects results and saves for a store, which Format4 always does.

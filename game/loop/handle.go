@@ -26,7 +26,7 @@ func (m *Match) Attach(l Link, a Attach) error {
 func (m *Match) fits(who *journal.Join) bool {
 	save, _ := journal.SplitSave(who.Save)
 	return len(who.ID) <= journal.MaxString && len(who.Name) <= journal.MaxString &&
-		len(who.Save) <= game.MaxLargeSave && len(save) <= m.core.head.SaveLimit() &&
+		len(who.Save) <= game.MaxLargeSave && len(save) <= m.core.head.SaveLimitFor(len(save)) &&
 		len(who.Receipts) <= journal.MaxReceipts*journal.ReceiptSize
 }
 

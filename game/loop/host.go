@@ -7,6 +7,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/running"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -117,9 +118,23 @@ func (c *Core) end(result []byte) {
 	if len(kept) > maxResult {
 		c.remark("result too large to send to players", "%d bytes, the maximum is %d", len(kept), maxResult)
 		kept = nil
+		tellTooLong(c)
 	}
 	c.keepResult()
 	c.send(game.All, MessageResult, kept)
+}
+
+// tellTooLong explains to all players why the result that follows has no data.
+func tellTooLong(c *Core) {
+	if !c.has(behavior.LongValues) {
+		return
+	}
+	text := fmt.Sprintf("the result is too long to send: it has %d bytes, the maximum is %d", len(c.result), maxResult)
+	if w, ok := running.Of(c.world); ok {
+		c.send(game.All, messageGame, w.ErrorMessage(text))
+	} else {
+		c.say([]byte(text))
+	}
 }
 
 // say tells all players what an operator has to say. Bytes beyond game.MaxMessage are cut: the journal may hold more.

@@ -35,7 +35,8 @@ type faults struct {
 	truncated  uint32            // the tick in which truncated strings were last counted
 	toldUntil  map[uint32]uint32 // by player, the tick before which they are not told again that an event waits
 
-	unpreventable uint32 // a tick that fails checkSaves whatever it is spared, which is not worth the match
+	unpreventable  uint32 // a tick that fails checkSaves whatever it is spared, which is not worth the match
+	lengthensUntil uint32 // before this tick, strings may grow too long; see applyTooLong
 }
 
 // once reports whether a kind of line has yet to be logged, and notes that it is.
@@ -150,11 +151,14 @@ func (m *Match) apply(rec *journal.Record) bool {
 		m.faults.unpreventable, err = rec.Tick, errUnsaved
 		skips, unexplained = s.attempt(nil)
 	}
-	stepless := unexplained != nil
+	stepless := unexplained != nil && !errors.Is(unexplained, errTooLong)
 	if stepless {
 		skips, unexplained = s.isolateStep(unexplained)
 	}
 	m.faults.runs += s.spent
+	if errors.Is(unexplained, errTooLong) {
+		return m.applyTooLong(s, planned)
+	}
 	if unexplained != nil {
 		return m.fail(s, unexplained)
 	}

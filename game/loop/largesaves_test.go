@@ -112,15 +112,15 @@ func TestTicksLeaveLargeSavesAlone(t *testing.T) {
 
 func TestRaiseToLargeSaves(t *testing.T) {
 	c := diaryCore(t, false)
-	applyEvents(t, c, joinWithSave(c, strings.Repeat("a", game.MaxSave)))
+	applyEvents(t, c, joinWithSave(c, strings.Repeat("a", game.MaxDefaultSave)))
 	grow := func(number uint32) int {
 		applyEvents(t, c, journal.Event{Kind: game.EventCommand, Player: 1, Number: number, Data: []byte("x")})
 		return len(c.saves.Of(c.savesTick(), c.players[0].number))
 	}
-	if size := grow(1); size != game.MaxSave {
+	if size := grow(1); size != game.MaxDefaultSave {
 		t.Errorf("before: a save of %d bytes", size)
 	}
-	if !c.Raise(journal.Latest()) || c.Raise(journal.Latest()) || grow(2) != game.MaxSave+1 {
+	if !c.Raise(journal.Latest()) || c.Raise(journal.Latest()) || grow(2) != game.MaxDefaultSave+1 {
 		t.Error("the match is not raised exactly once")
 	}
 	if _, err := Upgrade(c.def, c.Header(), c.Save()); err != nil || StateHash(c.Save()) != c.Hash() {

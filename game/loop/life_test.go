@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -203,12 +204,16 @@ func TestLongResult(t *testing.T) {
 			a := enter(t, m, "a", who("a"))
 			tell(t, m, a, "say before")
 			tell(t, m, a, fmt.Sprint("result ", n))
-			want := n
+			want, count := n, 2
 			if n > maxResult {
-				want = 0
+				want, count = 0, 3
 			}
-			if o := &m.core.find(1).out; o.n != 2 || len(a.messages) != 2 || a.messages[1].kind != MessageResult || len(a.messages[1].text) != want {
-				t.Errorf("result of %d bytes: %d messages kept, %d seen", n, o.n, len(a.messages))
+			if o := &m.core.find(1).out; o.n != count || len(a.messages) != count ||
+				a.messages[count-1].kind != MessageResult || len(a.messages[count-1].text) != want {
+				t.Fatalf("result of %d bytes: %d messages kept, %d seen", n, o.n, len(a.messages))
+			}
+			if told := strings.HasPrefix(a.messages[1].text, "the result is too long"); told != (n > maxResult) {
+				t.Errorf("result of %d bytes: players are told that it is too long: %t", n, told)
 			}
 			if len(m.Info().Result) != n {
 				t.Errorf("result of %d bytes: %d in Info", n, len(m.Info().Result))

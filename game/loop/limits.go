@@ -22,6 +22,8 @@ var errStateLimit = errors.New("state limit exceeded")
 type stateSize struct {
 	bytes int // that the game saves
 	rows  int // of the largest channel, or more while all channels together are within the limit
+
+	excess int // see game.Rows.TruncatedBytes
 }
 
 // unknownSize is the size of a continued match before its first count.
@@ -38,6 +40,9 @@ func (m *Match) checkLimits(collected bool) error {
 	if saved > journal.MaxState && saved > m.before.Len() {
 		return fmt.Errorf("%w: the saved state has %d bytes, the maximum is %d; bound the lists that grow",
 			errStateLimit, saved, journal.MaxState)
+	}
+	if !m.cfg.Game.Atomic && collected {
+		return m.checkTexts(m.rows)
 	}
 	if !m.cfg.Game.Atomic {
 		return nil // rows beyond the limit are left out, and checkRows reports that
@@ -62,8 +67,9 @@ func (m *Match) checkLimits(collected bool) error {
 		return fmt.Errorf("%w: channel %s has %d rows, the maximum is %d; %d are of kind %s, so bound that list",
 			errStateLimit, largest, size.rows, game.MaxRows, count, Kinds(m.cfg.Game)[kind].Name)
 	}
+	size.excess = m.size.excess
 	m.size = size
-	return nil
+	return m.checkTexts(rows)
 }
 
 // rowsToCount collects the rows between two state frames. Collecting numbers new texts, which would tell players that

@@ -1,17 +1,20 @@
 package loop
 
 import (
+	"fmt"
 	"maps"
+	"strings"
 	"sync"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
-// This file implements game.Def.LargePayloads. The limit belongs to the version that runs a match, and is no part of
-// its state: a version without it loads every string whole, and only sends less of it.
+// This file implements the limits of commands and strings. They belong to the version that runs a match, and are no
+// part of its state: every string is loaded whole, and players may only be sent less of it.
 
-// largePayloads reports whether the limit is raised. A pinned match keeps its clients, which may not support that.
+// largePayloads reports whether commands may be large. A pinned match keeps its clients, which may not support that.
 func (c *Core) largePayloads() bool {
 	return c.wantsLargePayloads() && (c.head.LargePayloads || !c.head.Pinned || !c.def.Pinned)
 }
@@ -29,7 +32,7 @@ func (c *Core) commandLimit() int {
 
 // limitTexts gives rows the match's limit.
 func (c *Core) limitTexts(r *game.Rows) {
-	if c.largePayloads() {
+	if c.has(behavior.LongValues) || c.largePayloads() {
 		r.AllowLargeTexts()
 	}
 }
@@ -37,15 +40,53 @@ func (c *Core) limitTexts(r *game.Rows) {
 // LargePayloads reports whether game.Def.LargePayloads applies to the match. Any goroutine.
 func (m *Match) LargePayloads() bool { return m.core.largePayloads() }
 
+// StringsWaitForFormat reports whether a game's strings have only game.MaxText bytes in a cluster that writes a format.
+func StringsWaitForFormat(def game.Def, f journal.Format) bool {
+	return !behavior.LongValues.In(f) && !def.LargePayloads
+}
+
+// errTooLong fails a tick that has lengthened a string beyond its limit. If no event has, the tick stands.
+var errTooLong = fmt.Errorf("%w: a string is too long", errStateLimit)
+
+// checkTexts is called with the rows of a tick that was applied.
+func (m *Match) checkTexts(rows *game.Rows) error {
+	excess := rows.TruncatedBytes()
+	if excess <= m.size.excess || m.core.tick < m.faults.lengthensUntil || !m.core.has(behavior.LongValues) {
+		m.size.excess = excess
+		return nil
+	}
+	return fmt.Errorf("%w in %s: the maximum is %d bytes", errTooLong, strings.Join(rows.TruncatedFields(), ", "),
+		game.MaxLargePayload)
+}
+
+// applyTooLong applies a record again in which a string has grown too long, although no event is to blame: Step has
+// lengthened it, or it was stored like that. One that goes on growing is not worth a search in every tick.
+func (m *Match) applyTooLong(s *search, planned []journal.Event) bool {
+	m.faults.lengthensUntil = s.rec.Tick + 1
+	if s.size.excess > 0 {
+		m.faults.lengthensUntil += ticks(faultWindow, m.cfg.Hz)
+	}
+	if err := m.restore(); err != nil {
+		return m.fail(s, err)
+	}
+	m.size = s.size
+	s.rec.Events = planned
+	return m.apply(s.rec)
+}
+
 // countTruncated counts the fields of m.rows whose strings are truncated, at most once a second.
 func (m *Match) countTruncated() {
 	if last := m.faults.truncated; last != 0 && m.core.tick-last < uint32(m.cfg.Hz) {
 		return
 	}
+	limit := m.core.commandLimit()
+	if m.core.has(behavior.LongValues) {
+		limit = game.MaxLargePayload
+	}
 	for _, field := range m.rows.TruncatedFields() {
 		m.faults.truncated = m.core.tick
 		m.cfg.Stats.truncated.add(field)
-		m.core.remark("string in "+field+" is truncated for players", "the maximum is %d bytes", m.core.commandLimit())
+		m.core.remark("string in "+field+" is truncated for players", "the maximum is %d bytes", limit)
 	}
 }
 

@@ -174,7 +174,7 @@ func TestVersionWithoutLargePayloadsKeepsStringsWhole(t *testing.T) {
 		lower, again := noticeBoardDef(false), noticeBoardDef(true)
 		lower.Version, lower.Loads = 2, []uint32{1}
 		again.Version, again.Loads = 3, []uint32{2}
-		m, _ := startTest(t, func(c *Config) { c.Game = noticeBoardDef(true) })
+		m, _ := startTest(t, func(c *Config) { c.Game, c.Format = noticeBoardDef(true), journal.Format11 })
 		tell(t, m, enter(t, m, "a", who("a")), largest)
 		if cut := m.cfg.Stats.Truncated(); len(cut) != 0 {
 			t.Errorf("truncated: %v", cut)

@@ -89,7 +89,7 @@ func recordPending(t *testing.T, format journal.Format) []byte {
 		return journal.Event{Kind: game.EventCommand, Player: player, Number: c.tick, Data: []byte(data)}
 	}
 	apply(join(1, "a", "old", 11), join(2, "b", "", 22), join(3, "no lease", "", 0))
-	apply(command(1, "+1"), command(2, "x"), command(3, "y"), command(1, string(make([]byte, game.MaxSave))))
+	apply(command(1, "+1"), command(2, "x"), command(3, "y"), command(1, string(make([]byte, head.SaveLimit()))))
 	apply(journal.Event{Kind: game.EventLeave, Player: 2})
 	apply(journal.Event{Kind: game.EventAdmin})
 	want := Pending{

@@ -90,6 +90,9 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		return skips, nil
 	}
 	suspects := slices.Compact(slices.SortedFunc(slices.Values(s.m.core.causes.Seen), cause.Compare))
+	if errors.Is(err, errTooLong) { // a player comes and goes with whatever their save has
+		suspects = slices.DeleteFunc(suspects, func(id cause.ID) bool { return id.Kind < cause.Arrival })
+	}
 	// Which refusals a tick has depends on its other events, so each attempt finds them again.
 	known := slices.DeleteFunc(skips, func(id cause.ID) bool { return id.Kind == cause.Refusal })
 	var tried []cause.ID

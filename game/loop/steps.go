@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -54,6 +55,9 @@ func (s *search) isolateStep(why error) ([]cause.ID, error) {
 	if err == nil && m.core.causes.ForStep {
 		s.spared = append(s.spared, cause.AnswersWait)
 		skips, err = s.orSilently(s.isolateAnew())
+	}
+	if errors.Is(err, errTooLong) {
+		return nil, err
 	}
 	if _, skipped := m.core.causes.Skipped[cause.ID{Kind: cause.Step}]; err != nil || !skipped {
 		return nil, why

@@ -94,7 +94,7 @@ type hoarder struct{ game.Match }
 func (hoarder) Step(t *game.Tick) {
 	if t.N == 20 || len(t.Events) > 0 && t.Events[0].Kind == game.EventCommand {
 		_ = t.Grant(game.Grant{Kind: "gold", To: "friend", From: "a"})
-		t.Save(1, make([]byte, game.MaxSave+1))
+		t.Save(1, make([]byte, game.MaxDefaultSave+1))
 	}
 }
 

@@ -125,7 +125,7 @@ func (c *Core) migrate(m game.Migration) error {
 	return nil
 }
 
-// Raise changes the match to a later format with an outbox, and with large saves if the game has them by now. It
+// Raise changes the match to a later format with an outbox, and with the size of saves that the game has now. It
 // reports whether it did. It does nothing for a format before journal.Format5, in which the choice of format also meant
 // a choice of features. The saved state and its hash change, so the journal that follows must begin with a checkpoint.
 // Call it before Continue with Config.Dispatch, with a format that every node knows.
@@ -138,7 +138,8 @@ func (c *Core) Raise(f journal.Format) bool {
 	}
 	f = max(f, neededFormat(&c.def))
 	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
-	unchanged := c.head.Format >= f && c.head.Outbox && c.head.LargeSaves == large
+	small := hasSmallSaves(&c.def, max(f, c.head.Format))
+	unchanged := c.head.Format >= f && c.head.Outbox && c.head.LargeSaves == large && c.head.SmallSaves == small
 	if !behavior.OptionalFeatures.In(f) || f > journal.Latest() || unchanged {
 		return false
 	}
@@ -148,6 +149,7 @@ func (c *Core) Raise(f journal.Format) bool {
 		c.adoptFormat()
 	}
 	c.head.Outbox, c.head.LargeSaves, c.savedFor = true, large, 0
+	c.head.SmallSaves = small
 	return true
 }
 

@@ -115,7 +115,7 @@ func vaultRules() structs.Rules[vault] {
 		return nil
 	}
 	return structs.Rules[vault]{
-		Def: game.Def{Name: "vault", Version: 1, Exact: true, Saves: true, Seats: 4},
+		Def: game.Def{Name: "vault", Version: 1, Exact: true, Saves: true, SmallSaves: true, Seats: 4},
 		Start: func(m *vault, _ game.Setup) error {
 			m.Chests, m.Later = map[uint32]*chest{}, map[string]recipe{}
 			return nil

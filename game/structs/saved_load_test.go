@@ -162,7 +162,7 @@ func TestSaveTagsDoNotChangeTheJSON(t *testing.T) {
 	}
 	wantSave(t, enterWith(t, def, want).Saves[1], want)
 
-	full := `{"Jewels":5,"Cache":2,"Diary":"` + strings.Repeat("x", game.MaxSave-40) + `"}`
+	full := `{"Jewels":5,"Cache":2,"Diary":"` + strings.Repeat("x", game.MaxDefaultSave-40) + `"}`
 	wantSave(t, enterWith(t, pouchRules[taggedPouch](1, full).Game(), "").Saves[1], full)
 }
 

@@ -82,7 +82,7 @@ func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
 	if was, _ := journal.SplitNote(stored); note != "" && bytes.Equal(was, plain) {
 		return stored, nil
 	}
-	if note != "" && (!t.match.amended(behavior.RenamedFields) || t.match.checkSize(data) != nil) {
+	if note != "" && (!t.match.amended(behavior.RenamedFields) || t.match.checkSize(player, data) != nil) {
 		return plain, nil
 	}
 	return data, nil

@@ -377,6 +377,11 @@ func (t *Tick) messageName(message any, v reflect.Value) string {
 	return name
 }
 
+// ErrorMessage implements running.Match.
+func (m *match) ErrorMessage(text string) []byte {
+	return append(appendString([]byte(`{"id":"","error":`), text), '}')
+}
+
 // encodeFor returns the JSON of a result or an event, or nil for nil.
 func (t *Tick) encodeFor(to audience, value any) []byte {
 	if value == nil {

@@ -5,13 +5,17 @@ package structs
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 // An event whose save cannot be written does not happen. This file finds such saves, and the host runs the tick again;
@@ -43,17 +47,31 @@ type tooLarge struct {
 
 func (tooLarge) Error() string { return errSaveNotKept.Error() }
 
-func (m *match) checkSize(save []byte) error {
-	limit := game.MaxSave
+// checkSize follows journal.Header.SaveLimitFor.
+func (m *match) checkSize(player uint32, save []byte) error {
+	limit := m.rules.Def.SaveLimit()
 	if r := m.recorder(); r != nil {
 		limit = r.SaveLimit
-	} else if m.rules.Def.LargeSaves {
-		limit = game.MaxLargeSave
+	} else if !m.has(behavior.LongValues) && !m.rules.Def.LargeSaves {
+		limit = game.MaxSave
 	}
-	if limit > 0 && len(save) > limit {
-		return tooLarge{string(save), limit}
+	if limit == 0 || len(save) <= limit || m.has(behavior.LongValues) && len(save) <= len(m.tick.Tick.Saved(player)) {
+		return nil
 	}
-	return nil
+	return tooLarge{string(save), limit}
+}
+
+// longestField returns the name of the field that takes the most bytes of a save, or "" if that is no JSON object.
+func longestField(save string) (name string) {
+	var fields map[string]json.RawMessage
+	plain, _ := journal.SplitNote([]byte(save))
+	_ = json.Unmarshal(plain, &fields) // see above
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		if len(fields[key]) > len(fields[name]) {
+			name = key
+		}
+	}
+	return name
 }
 
 // putSave hands a save to the host.
@@ -62,7 +80,7 @@ func (m *match) putSave(player uint32, data []byte) error {
 		m.refuseYielded(player, data)
 		return cause.SaveYielded
 	}
-	if err := m.checkSize(data); err != nil {
+	if err := m.checkSize(player, data); err != nil {
 		return err
 	}
 	m.noteBalance(player)
@@ -76,6 +94,9 @@ func (m *match) putSave(player uint32, data []byte) error {
 func faultOf(player uint32, err error) (f cause.SaveFault, ok bool) {
 	if e, large := errors.AsType[tooLarge](err); large {
 		text := fmt.Sprintf("the save would have %d bytes, the maximum is %d", len(e.save), e.limit)
+		if field := longestField(e.save); field != "" {
+			text += "; its longest field is " + field
+		}
 		return cause.SaveFault{Player: player, Reason: cause.SaveTooLarge, Text: text}, true
 	}
 	return cause.SaveFault{Player: player, Reason: cause.SaveInvalid, Text: errSaveUnwritable.Error()},
@@ -131,7 +152,7 @@ func (m *match) tryWrite(player uint32, save any) (cause.SaveFault, bool) {
 	if err != nil {
 		return faultOf(player, errSaveUnwritable)
 	}
-	return faultOf(player, m.checkSize(data))
+	return faultOf(player, m.checkSize(player, data))
 }
 
 // excuseOutgrown lets a player in whose stored save is too large in this version's form, so that they can make room.

@@ -93,6 +93,7 @@ const (
 
 	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
 	FittedValues    = Behavior(journal.Format12) // TypeScript converts numbers, and a handler that loses a write fails
+	LongValues      = Behavior(journal.Format12) // strings and saves have 16 KiB, and only lengthening one can fail
 
 	UndoneRefusals  = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
 	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself

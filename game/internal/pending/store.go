@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/contest"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -22,6 +23,8 @@ type Save struct {
 const (
 	MaxRounds = 256
 	maxSaves  = 2 * game.MostSeats
+	// maxSaveBytes is that of their data, so that they fit into journal.MaxState.
+	maxSaveBytes = journal.MaxState / 2
 )
 
 // SaveLimit returns how many saves can wait in a match.
@@ -40,11 +43,22 @@ func (s *State) QueueSave(f Facts, who *journal.Join) (lost bool) {
 		return false
 	}
 	s.saves = append(s.saves, save)
-	if len(s.saves) <= SaveLimit(f.Head) {
+	if len(s.saves) <= SaveLimit(f.Head) && !s.savesExceedBytes(f.Head) {
 		return false
 	}
 	s.saves = slices.Delete(s.saves, 0, 1)
 	return true
+}
+
+func (s *State) savesExceedBytes(head *journal.Header) bool {
+	if len(s.saves)*game.MaxLargeSave <= maxSaveBytes || !behavior.LongValues.In(head.Format) {
+		return false
+	}
+	size := 0
+	for i := range s.saves {
+		size += len(s.saves[i].Data)
+	}
+	return size > maxSaveBytes
 }
 
 func indexOfLease(saves []Save, lease uint64) int {

@@ -37,6 +37,8 @@ type Match interface {
 	Waited() (nanoseconds int64)
 	// DoorTime returns the CPU time that an engine has reported for game.Def.Door since the last call.
 	DoorTime() (nanoseconds int64)
+	// ErrorMessage returns the message that clients report as an error which belongs to no call.
+	ErrorMessage(text string) []byte
 	// Scripted reports whether the handlers run in an engine.
 	Scripted() bool
 	// AddMemory adds what every tick uses.

@@ -166,7 +166,7 @@ func (s *State) Save(t *Tick, number uint32, data []byte) {
 	case !Stored(t.Def, t.Head):
 		t.Log.Remark("player save discarded", "saves require Def.Saves and a store on every node")
 		return
-	case len(data) > t.Head.SaveLimit():
+	case len(data) > t.Head.SaveLimitFor(len(old)):
 		t.notify(cause.Notice{Kind: cause.Unsaved, Player: number, Why: "player save too large: " + t.saveSize(data)})
 		if p != nil {
 			t.oversized = append(t.oversized, p.id)

@@ -38,7 +38,8 @@ func (s *Standby) upgrades() bool { return s.def.Version != s.header.Version }
 func (s *Standby) adopt() {
 	was, is := &s.head, &s.header
 	if was.Version != is.Version || was.Format != is.Format || was.Outbox != is.Outbox ||
-		was.LargeSaves != is.LargeSaves || was.SeatHold != is.SeatHold || s.rules.New == nil {
+		was.LargeSaves != is.LargeSaves || was.SmallSaves != is.SmallSaves ||
+		was.SeatHold != is.SeatHold || s.rules.New == nil {
 		s.core = nil // of other rules
 	}
 	s.head, s.rules = s.header, s.def

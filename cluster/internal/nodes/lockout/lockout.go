@@ -46,7 +46,7 @@ var Advice = map[Reason]string{
 	Unloadable:      "this version of the game cannot load their match",
 	SaveHeld:        "a world that does not run holds their saves",
 	SaveUnavailable: "their saves were not loaded in time; see GET /v1/store",
-	SaveTooLarge:    "their saves need Def.LargeSaves",
+	SaveTooLarge:    "their saves are larger than a match of an earlier format allows",
 	SaveUnfit:       "their saves do not fit this version of the game; the log names the players",
 	JoinFailed:      "the game panicked on their joins, or could not write their saves; see the log",
 	WorldLimit:      "there are as many worlds as --max-worlds allows",

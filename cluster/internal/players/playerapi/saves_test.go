@@ -91,7 +91,7 @@ func TestRouteUpdatesASave(t *testing.T) {
 		check(t, set(seat.Player, "visits", "no number"))
 		for text, err := range map[string]error{
 			"does not fit":   add(),
-			"too large":      set(seat.Player, "visits", strings.Repeat("x", game.MaxSave+1)),
+			"too large":      set(seat.Player, "visits", strings.Repeat("x", game.MaxDefaultSave+1)),
 			"no game has":    set(seat.Player, "other", "1"),
 			"invalid player": set("", "visits", "1"),
 		} {
@@ -131,9 +131,7 @@ func TestLargeSaves(t *testing.T) {
 
 		cfg.Games, cfg.Durable = nil, false
 		ada.URL = start(t, cfg).url
-		place, err := ada.CreateRoom(ctx, client.RoomOptions{})
-		check(t, err)
-		dial(t, place).wantEnd(t, "too large")
+		play(ada.CreateRoom(ctx, client.RoomOptions{})) // what is stored loads, also without the higher limit
 
 		small := visitsGame()
 		small.Name, small.SaveName = "small", "visits"

@@ -14,10 +14,10 @@ func TestTruncatedStringIsNamed(t *testing.T) {
 		rules  = "step(m) { m.poem = 'x'.repeat(2000); }"
 	)
 	f := newFolder(t)
-	f.game(fields, "version: 1", rules)
-	f.expect(ErrFailed, "truncated in state.poem", "set def.largePayloads")
+	f.game(fields, "version: 1", strings.Replace(rules, "2000", "20000", 1))
+	f.expect(ErrFailed, "truncated in state.poem", "the maximum is 16384")
 
-	f.game(fields, "version: 1, largePayloads: true", rules+", commands: { say: o.command(o.string, () => {}) }")
+	f.game(fields, "version: 1", rules+", commands: { say: o.command(o.string, () => {}) }")
 	f.write("game.test.ts", `import assert from 'node:assert/strict';
 		import { test } from 'node:test';
 		import { simulate } from 'overtime/test';

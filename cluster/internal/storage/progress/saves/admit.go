@@ -213,10 +213,10 @@ func (s *Service) loadArrival(ctx context.Context, m *netcode.Match, who *journa
 
 func (s *Service) checkSize(m *netcode.Match, who *journal.Join) error {
 	data, _ := journal.SplitSave(who.Save)
-	if head := m.Header(); len(data) <= head.SaveLimit() && len(who.Save) <= game.MaxLargeSave {
+	if head := m.Header(); len(data) <= head.SaveLimitFor(len(data)) && len(who.Save) <= game.MaxLargeSave {
 		return nil
 	}
-	s.cfg.Log.Warn("player not admitted: their save requires Def.LargeSaves",
+	s.cfg.Log.Warn("player not admitted: their save is too large for the match's format",
 		"match", m.ID(), "player", who.ID, "bytes", len(who.Save))
 	return errSaveSize
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
-	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 )
 
 const (
@@ -30,12 +30,9 @@ var errContended = peers.Unavailable("the save is being changed by other request
 // SaveLimit returns the maximum size of the saves with a name, in bytes.
 func (s *Service) SaveLimit(name string) (int, error) {
 	for _, def := range s.host.Games() {
-		switch {
-		case !def.Saves || host.SaveName(def) != name:
-		case def.LargeSaves:
-			return game.MaxLargeSave, nil
-		default:
-			return game.MaxSave, nil
+		if def.Saves && host.SaveName(def) == name {
+			head := journal.Header{Format: s.db.Format(), LargeSaves: def.LargeSaves}
+			return min(def.SaveLimit(), head.SaveLimit()), nil // no more than the cluster's matches can load
 		}
 	}
 	return 0, fmt.Errorf("no game has Def.Saves with the name or SaveName %.40q", name)

@@ -72,9 +72,9 @@ export interface Def {
   saves?: boolean;
   /** The name under which saves are stored. The default is `name`. */
   saveName?: string;
-  /** Raises the size limit of a save. */
+  /** Raises the size limit of a save from 16 KiB to 64 KiB. */
   largeSaves?: boolean;
-  /** Raises the size limit of a command, and of a string that players are sent, from 1 KiB to 16 KiB. */
+  /** Raises the size limit of a command from 1 KiB to 16 KiB. */
   largePayloads?: boolean;
 }
 

@@ -40,7 +40,7 @@ func (m *Market) basket(player uint32) *Basket {
 
 type Gift struct{ From, To string }
 
-var Apple = structs.Grant[Gift]{Name: "apple", Refund: true}
+var Apple = structs.Grant[Gift]{Name: "apple"}
 
 // give is a command. The apple leaves the basket in the tick in which it is sent.
 func (m *Market) give(t *structs.Tick, player uint32, to string) error {
@@ -48,7 +48,8 @@ func (m *Market) give(t *structs.Tick, player uint32, to string) error {
 		return errors.New("you have no apple")
 	}
 	m.basket(player).Apples--
-	Apple.Send(t, to, Gift{From: t.Player(player).ID, To: to})
+	from := t.Player(player).ID
+	Apple.SendFrom(t, from, to, Gift{From: from, To: to})
 	return nil
 }
 

@@ -28,7 +28,16 @@ import (
 type Tavern struct {
 	Sold  map[string]int32 `show:"all"`
 	Rumor string           `show:"all"`
+
+	Guests map[string]*TavernGuest // by id
 }
+
+type TavernGuest struct {
+	Number uint32
+	Bag    TavernBag
+}
+
+type TavernBag struct{ Items []string }
 
 type Order struct{ Buyer, Item string }
 type Receipt struct{ GemsLeft int }
@@ -43,25 +52,28 @@ func (m *Tavern) buy(t *structs.Tick, player uint32, item string) (Order, error)
 	return Order{Buyer: t.Player(player).ID, Item: item}, nil
 }
 
-// bought runs in a later tick, up to 10 s after the end of the match.
+// bought runs in a later tick. The buyer keeps their seat and its save until then.
 func (m *Tavern) bought(_ *structs.Tick, o Order, _ Receipt, err error) error {
-	if err == nil {
+	if guest := m.Guests[o.Buyer]; err == nil && guest != nil {
+		guest.Bag.Items = append(guest.Bag.Items, o.Item)
 		m.Sold[o.Item]++
 	}
 	return err // the buyer gets this error, or else the receipt
 }
 
-var Delivery = structs.Grant[string]{Name: "delivery"}
-
-// deliver puts an item into the buyer's save.
-func (m *Tavern) deliver(t *structs.Tick, player uint32, item string) error {
-	items, _ := structs.Saved[[]string](t, player) // if the save does not fit, SetSaved fails too
-	return structs.SetSaved(t, player, append(items, item))
+// bag returns a player's save.
+func (m *Tavern) bag(player uint32) *TavernBag {
+	for _, guest := range m.Guests {
+		if guest.Number == player {
+			return &guest.Bag
+		}
+	}
+	return nil
 }
 
 var Gossip = structs.Service[string, string]{Name: "gossip", Timeout: 5, ReadOnly: true}
 
-func (m *Tavern) join(t *structs.Tick, p game.Player) { Gossip.Call(t, p.Name) }
+func (m *Tavern) joined(t *structs.Tick, p game.Player) { Gossip.Call(t, p.Name) }
 
 func (m *Tavern) heard(t *structs.Tick, name, rumor string, err error) error {
 	if err != nil {
@@ -80,14 +92,15 @@ func TavernGame() game.Def {
 	return structs.Rules[Tavern]{
 		Def: game.Def{Name: "tavern", Version: 1, Exact: true, Saves: true},
 		Start: func(m *Tavern, _ game.Setup) error {
-			m.Sold = map[string]int32{}
+			m.Sold, m.Guests = map[string]int32{}, map[string]*TavernGuest{}
 			return nil
 		},
-		Join:     (*Tavern).join,
+		Join:     func(m *Tavern, _ *structs.Tick, p game.Player) { m.Guests[p.ID] = &TavernGuest{Number: p.Number} },
+		Joined:   (*Tavern).joined,
 		Commands: []structs.Handler[Tavern]{structs.Await("buy", Shop, (*Tavern).buy)},
 		Handlers: []structs.Handler[Tavern]{
 			structs.Answer(Shop, (*Tavern).bought),
-			structs.Receive(Delivery, (*Tavern).deliver),
+			structs.PlayerSave((*Tavern).bag),
 			structs.Answer(Gossip, (*Tavern).heard),
 			structs.Handle(Sales, (*Tavern).sales),
 		},
@@ -126,17 +139,11 @@ func charge(ctx context.Context, db *sql.DB, key string, o Order) (gems *int, er
 	return gems, tx.Commit()
 }
 
-// shopService also delivers the item, since the match may end before it has the answer.
 func shopService(db *sql.DB) cluster.Service {
 	return cluster.Serve(Shop, func(ctx context.Context, c cluster.Call, o Order) (Receipt, error) {
 		for ctx.Err() == nil {
 			gems, err := charge(ctx, db, c.Key, o)
-			if err == nil && gems != nil {
-				err = cluster.Give(ctx, c.Node, Delivery, o.Buyer, o.Item, c.Key)
-			}
 			switch {
-			case errors.Is(err, game.ErrCallRefused): // a real shop would return the gems
-				return Receipt{}, err
 			case err != nil: // the commit may have succeeded, so ask until the database answers
 				log.Print("selling: ", err)
 				time.Sleep(time.Second)
@@ -231,17 +238,12 @@ func Example_services() {
 	must(err)
 	fmt.Println("swords sold:", sold)
 
-	place, err = server.Quickplay(ctx, "tavern") // a sword that has missed Ann waits for her
-	must(err)
-	c, err = client.New(place.Config(client.Nop{}))
-	must(err)
-	go func() { _ = c.Run(ctx) }() // until the node stops
-	var items []string
-	for ; len(items) < 2; time.Sleep(10 * time.Millisecond) {
-		items, err = cluster.ReadSave[[]string](ctx, node, place.Player, "tavern")
+	var bag TavernBag
+	for ; len(bag.Items) < 2; time.Sleep(10 * time.Millisecond) {
+		bag, err = cluster.ReadSave[TavernBag](ctx, node, place.Player, "tavern")
 		must(err)
 	}
-	fmt.Println("Ann has", items)
+	fmt.Println("Ann has", bag.Items)
 	// Output:
 	// {"id":"1","value":{"gemsLeft":40}}
 	// {"id":"1","value":{"gemsLeft":10}}

@@ -62,7 +62,8 @@ type Awaiter interface {
 // Tick.Answers of exactly one later Step, which may belong to a later round. Answers arrive in any order.
 //
 // A match that ends waits up to 10 s for its answers, if it is an [Awaiter] or its game has Def.Intermission. Step then
-// runs only for answers and for players who come or go, with Tick.Intermission set.
+// runs only for answers and for players who come or go, with Tick.Intermission set. A player who awaits an answer stays
+// for as long as after a leave.
 //
 // If Call returns an error, the error wraps [ErrCallRefused] and no answer follows. In client-side prediction, Call
 // does nothing.

@@ -110,7 +110,11 @@ func (s *finalState) knownTo(seat *lastSeat) knownTeams {
 // Removed implements loop.Ender. The player's connection, if there is one, is told by Gone.
 func (m *Match) Removed(seat loop.Seat, why string, messages []loop.Message) {
 	<-m.ready
-	w := m.newFarewell(schema.CloseRemoved, why)
+	code := schema.CloseRemoved
+	if seat.Over {
+		code = schema.CloseMatchOver
+	}
+	w := m.newFarewell(code, why)
 	addMessage := w.add(seat, map[unique.Handle[string]]bool{})
 	for _, x := range messages {
 		addMessage(x.Number, x.Kind, x.Data)

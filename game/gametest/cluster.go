@@ -106,7 +106,8 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 //
 // As on a server, only one seat at a time can change a save. The player first leaves another match that has it, in a
 // tick of its own. If they are in the lineup of that match's running round, Enter fails instead. A seat in a turn-based
-// match stays without the save, until they enter that match again or no other seat has it.
+// match stays without the save, until they enter that match again, no other seat has it, or an event has waited for it
+// for a minute.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -117,6 +118,9 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 	}
 	number := s.numberOf(p.ID)
 	if number == 0 {
+		if err := c.finishLeave(s, p); err != nil {
+			return nil, 0, err
+		}
 		if err := s.Knock(game.Visitor{Player: p}); err != nil {
 			return nil, 0, err
 		}
@@ -155,7 +159,7 @@ func (c *Cluster) Where(id string) (*Sim, uint32) {
 func (c *Cluster) Step() {
 	c.steps++
 	for _, s := range c.Matches {
-		if s.Ended && !s.harness.Over() {
+		if s.Ended && !s.harness.Over() && !s.harness.AwaitsSaves() {
 			if err := s.NextRound(); err != nil {
 				panic(err) // the same settings made the first round
 			}
@@ -163,6 +167,7 @@ func (c *Cluster) Step() {
 		if !s.harness.Gone() {
 			s.Clock = game.Clock{Tick: s.Tick + 1, Time: c.Now(), Hz: s.Setup.Hz}
 			c.renewFree(s)
+			c.renewAwaited(s)
 			s.Think()
 			c.stepWithGrants(s)
 		}

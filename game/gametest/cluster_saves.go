@@ -84,16 +84,44 @@ func (c *Cluster) receive(to *Sim, p game.Player) bool {
 
 // renew gives a seat that has yielded the current save.
 func (c *Cluster) renew(s *Sim, number uint32) {
-	s.setSave(number, c.Saves[saveKey(s, s.Player(number).ID)])
+	s.setSave(number, c.Saves[saveKey(s, c.seats[s][number])])
 	s.harness.Renew(number)
 }
 
 // renewFree renews the seats of a match whose saves no other seat has, or is about to get.
 func (c *Cluster) renewFree(s *Sim) {
 	for _, p := range s.Players {
-		needs := func(other *Sim) bool { return other.holds(p.ID, s) || slices.Contains(c.arriving(other), p.ID) }
-		if s.harness.Yielded(p.Number) && !slices.ContainsFunc(c.Matches, needs) {
+		if s.harness.Yielded(p.Number) && c.isFree(p.ID, s) {
 			c.renew(s, p.Number)
 		}
 	}
+}
+
+func (c *Cluster) isFree(id string, s *Sim) bool {
+	needs := func(other *Sim) bool { return other.holds(id, s) || slices.Contains(c.arriving(other), id) }
+	return !slices.ContainsFunc(c.Matches, needs)
+}
+
+// renewAwaited renews the saves for which events of a match wait, once they are free or overdue.
+func (c *Cluster) renewAwaited(s *Sim) {
+	for _, x := range s.harness.Awaited() {
+		if c.isFree(x.ID, s) || x.Overdue && c.evict(game.Player{ID: x.ID}, s) == nil {
+			c.renew(s, x.Player)
+		}
+	}
+}
+
+// finishLeave precedes a player's entry. If their last leave of the match waits for their save, it gets that and runs.
+func (c *Cluster) finishLeave(s *Sim, p game.Player) error {
+	for _, x := range s.harness.Awaited() {
+		if x.ID == p.ID && c.evict(p, s) == nil {
+			c.renew(s, x.Player)
+			s.step()
+			s.step() // after the other events that have waited for it
+		}
+	}
+	if !s.harness.MayEnter(p.ID) {
+		return errors.New("the player's leave of this match still waits for a save that is in another match")
+	}
+	return nil
 }

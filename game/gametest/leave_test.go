@@ -41,8 +41,8 @@ func TestClusterKeepsAWaitingBuyer(t *testing.T) {
 	}
 	for script, want := range map[string]string{
 		"buy leave": "home", "buy leave wait": "", "buy leave step home wait": "home", "buy away": "away",
-		"buy go": "home", "buy go wait": "away", "go buy": "away", "retry away": "home",
-		"buy leave linger": "home",
+		"buy go": "home", "buy go wait": "away", "go step buy": "away", "retry away": "home",
+		"buy leave linger": "home", "go buy": "home",
 	} {
 		c, ada := gametest.NewCluster(def), game.Player{ID: "ada"}
 		home, number, err := c.Enter(game.Destination{Name: "home"}, ada)

@@ -207,7 +207,8 @@ func (l logic) Step(t *game.Tick) {
 	if s.late {
 		t.Answers = nil
 	}
-	runs := s.Def.Intermission || s.harness.Draining() || len(t.Transferred)+len(t.Arrivals) > 0
+	runs := s.Def.Intermission || s.harness.Draining() || s.harness.AwaitsSaves() ||
+		len(t.Transferred)+len(t.Arrivals) > 0
 	t.Intermission = t.Intermission && runs // else only a test steps the game now, and lets it play on
 	t.Host, s.intermission = s, t.Intermission
 	s.Match.Step(t)

@@ -204,3 +204,41 @@ func TestCheckFindsChangesOfAnAbsentPlayersSave(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterTakesAnAwaitedSaveBack(t *testing.T) {
+	rules := parlorRules("mail", true, "late")
+	rules.Leave = func(m *parlor, _ *structs.Tick, player uint32) { m.Stacks[player].Chips -= 10 }
+	hurry := func(_ *parlor, t *structs.Tick, _, p uint32) error {
+		t.After(1, timeout{p})
+		return nil
+	}
+	rules.Commands = append(rules.Commands, structs.Command("hurry", hurry))
+	for name, want := range map[string]string{"timer": `{"Chips":98}`, "leave": `{"Chips":90}`} {
+		c := NewCluster(rules.Game(), parlorGame("live", false, ""))
+		enter := func(kind, id string) (*Sim, uint32) {
+			s, number, err := c.Enter(game.Destination{Game: kind, Name: kind}, game.Player{ID: id})
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.Step()
+			return s, number
+		}
+		mail, ada := enter("mail", "ada")
+		_, bob := enter("mail", "bob")
+		live, _ := enter("live", "ada")
+		if name == "leave" {
+			mail.Leave(ada)
+		} else {
+			mail.Command(bob, []byte("hurry 1"))
+			c.Run(40)
+			mail.Command(ada, []byte("bet {}")) // which waits too
+		}
+		save := func() string { return string(c.Saves[SaveKey{"chips", "ada"}]) }
+		if c.Run(59 * 30); save() != `{"Chips":100}` || len(live.Players) != 1 {
+			t.Errorf("%s: the save is %s, and the other match has %v", name, save(), live.Players)
+		}
+		if c.Run(60); save() != want || len(live.Players) != 0 {
+			t.Errorf("%s: a minute later, the save is %s, and the other match has %v", name, save(), live.Players)
+		}
+	}
+}

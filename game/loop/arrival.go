@@ -125,7 +125,7 @@ func (p *planner) refuse(x *Transfer) string {
 // freeSeats returns how many seats are neither taken nor reserved for an arrival, as planned. Those of fillers count
 // as free.
 func (p *planner) freeSeats() int {
-	free := p.core.head.Seats - p.count(false) + p.fillers()
+	free := p.core.head.Seats - p.count(false) + p.fillers() - len(p.core.saves.Leaving(nil))
 	for i, id := range p.reserved {
 		if s := p.ids[id]; (s == nil || s.who.Spectator) && slices.Index(p.reserved, id) == i {
 			free--

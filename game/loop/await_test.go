@@ -2,8 +2,10 @@ package loop
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -92,5 +94,24 @@ func TestPauseKeepsTheSaveOfABuyer(t *testing.T) {
 		wait(2)
 		ok(t, m.Pause(false))
 		wantSave(t, m, "13")
+	})
+}
+
+func TestPurchaseIsRefusedDuringATransfer(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		m, l := startMarket(t, func(c *Config) { c.Format = journal.Latest() })
+		tell(t, m, l, "go")
+		tell(t, m, l, "buy#1")
+		wait(2)
+		if !slices.Equal(pendingStages(m), []Stage{StageFind}) || !strings.Contains(l.texts()[0], "moving") {
+			t.Fatalf("pending: %v; the player is told %q", pendingStages(m), l.texts())
+		}
+		ok(t, m.Resolve(1, nil, game.ErrCallRefused))
+		wait(2)
+		tell(t, m, l, "buy#2")
+		wait(2)
+		if !slices.Equal(pendingStages(m), []Stage{0}) {
+			t.Errorf("after the transfer has failed, pending: %v", pendingStages(m))
+		}
 	})
 }

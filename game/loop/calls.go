@@ -3,6 +3,7 @@ package loop
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/game"
@@ -44,6 +45,8 @@ func (h host) MarkPaid(index int)                 { h.c.pending.MarkPaid(index) 
 func (h host) MarkRefund(handled bool)            { h.c.pending.MarkRefund(handled) }
 func (h host) MarkRepeat(attempt string)          { h.c.pending.MarkRepeat(attempt) }
 
+func (h host) InTransfer(player uint32) bool { return slices.Contains(h.c.pending.Moving(), player) }
+
 func (h host) QueueGrant(call game.Call) {
 	h.c.cur.effects |= h.c.pending.QueueGrant(h.c.facts(), call)
 }
@@ -69,9 +72,9 @@ func (c *Core) advanceCalls() {
 	}
 }
 
-// awaitsAnswer reports whether an empty match should go on for the sake of a transfer or, for a minute, of a call.
+// awaitsAnswer reports whether an empty match should go on for a transfer, a leave or, for a minute, a call.
 func (m *Match) awaitsAnswer() bool {
-	if m.core.pending.AwaitsTransfers() {
+	if m.core.pending.AwaitsTransfers() || len(m.core.saves.Leaving(nil)) > 0 {
 		return true
 	}
 	if m.core.pending.CallCount() == 0 || m.lingered >= ticks(time.Minute, m.cfg.Hz) {

@@ -144,7 +144,7 @@ func (p *planner) takeWaiting(s *seatOf) {
 
 // takeLast takes the waiting commands of a player who leaves, and so needs no replies.
 func (p *planner) takeLast(s *seatOf) {
-	for p.ending == nil && p.fitsOldest(s) {
+	for p.ending == nil && p.fitsOldest(s) && !p.awaitsSaveOf(s) {
 		p.takeOldest(s)
 	}
 }
@@ -181,7 +181,7 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 	switch {
 	case p.ending != nil, taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
 		return false
-	case p.waste.holds(s.id, taken):
+	case p.waste.holds(s.id, taken), p.awaitsSaveOf(s):
 		return false
 	case p.hasPostponed(s): // which bounds those
 		return false

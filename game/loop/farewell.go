@@ -9,8 +9,8 @@ import (
 // Ender is a Sink that tells players how the match ended for them, including those who are offline at that moment.
 // Its methods are called by the match's goroutine and must not block.
 type Ender interface {
-	// Removed reports a kicked, evicted or transferred player and their unacknowledged messages, which the sink may
-	// keep. It is called before Gone, and also if the player has no link.
+	// Removed reports a kicked, evicted, transferred or dismissed player and their unacknowledged messages, which the
+	// sink may keep. It is called before Gone, and also if the player has no link.
 	Removed(s Seat, why string, messages []Message)
 	// Ending passes the final state, before Over, unless the match failed, moved or stops with its node. f.Tick may lie
 	// between two state frames. The sink may keep f.Rows; f.State is false if the game logic failed to provide them.
@@ -48,6 +48,14 @@ func (p *player) lastSeat(tick uint32) Seat {
 	}
 }
 
+// unacknowledged returns copies of a player's messages.
+func (p *player) unacknowledged() (messages []Message) {
+	p.out.after(0, func(number uint32, kind uint8, data []byte) {
+		messages = append(messages, Message{number, kind, slices.Clone(data)})
+	})
+	return messages
+}
+
 // removed tells the sink of a player whom the last tick removed. rows returns the state of that tick.
 func (p *planner) removed(r removal, rows func() *game.Rows) {
 	_, ok := p.out.sink.(Ender)
@@ -57,10 +65,7 @@ func (p *planner) removed(r removal, rows func() *game.Rows) {
 		return
 	}
 	gone := p.core.cur.departed[i]
-	var messages []Message
-	gone.out.after(0, func(number uint32, kind uint8, data []byte) {
-		messages = append(messages, Message{number, kind, slices.Clone(data)})
-	})
+	messages := gone.unacknowledged()
 	seat := gone.lastSeat(p.core.tick)
 	seat.To, seat.Evicted = r.To, evicted
 	if len(messages) > 0 {

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ func (c *Core) drain() {
 	c.cur.events = slices.DeleteFunc(slices.Concat(c.kept, c.cur.events), withheld) // a pause may have kept leaves
 	c.kept = slices.DeleteFunc(c.kept, finale.AfterEnd)
 	c.cur.drained = true
-	if c.pending.HasAnswers() || slices.ContainsFunc(c.cur.events, finale.ChangesSeats) {
+	if c.pending.HasAnswers() || slices.ContainsFunc(c.cur.events, finale.ChangesSeats) || c.awaitsSaves() {
 		c.step()
 	}
 	c.stopped = !c.finale.EndTick(c.finaleFacts())
@@ -69,3 +70,26 @@ func (c *Core) Closing() bool { return c.finale.Closing() && !c.stopped }
 
 // locked reports whether the game or its finale refuses newcomers.
 func (m *Match) locked() bool { return m.core.later.locked || m.core.finale.On() && m.core.Closing() }
+
+// dismiss follows a tick of a match that lingers. It tells all but the buyers that the match is over. Their seats stay,
+// since those are in its result, and events may still change their saves. rows returns the state of that tick.
+func (p *planner) dismiss(rows func() *game.Rows) {
+	buyers := p.core.buyers()
+	for _, s := range p.seats {
+		x := p.core.find(s.number)
+		if s.dismissed || x == nil || buyers.Awaits(s.number) {
+			continue
+		}
+		s.dismissed = true
+		if _, ok := p.out.sink.(Ender); ok {
+			seat := x.lastSeat(p.core.tick)
+			seat.Over, seat.Rows = true, rows()
+			p.out.add(output{kind: outRemoved, seat: seat, text: OverFinished.String(), messages: x.unacknowledged()})
+		}
+		if s.link != nil {
+			p.out.Gone(s.link, GoneOver, OverFinished.String())
+			p.connect(s, nil)
+			p.grace = cmp.Or(p.grace, p.core.tick+1) // see expire
+		}
+	}
+}

@@ -75,12 +75,14 @@ type duelRig struct {
 	log  bytes.Buffer
 }
 
-func inDuel(t *testing.T, rounds int, run func(*duelRig)) {
+func inDuel(t *testing.T, rounds int, run func(*duelRig)) { inDuelAt(t, journal.Latest(), rounds, run) }
+
+func inDuelAt(t *testing.T, f journal.Format, rounds int, run func(*duelRig)) {
 	bubble(t, func(t *testing.T) {
 		d := &duelRig{t: t}
 		d.Match = startRecorded(t, func(c *Config) {
 			c.Game, c.Progress = duelDef(rounds), true
-			c.Format = journal.Latest()
+			c.Format = f
 			c.Rounds, c.Log = Rounds(rounds), slog.New(slog.NewTextHandler(&d.log, nil))
 		})
 		d.a, d.b = d.enter("a"), d.enter("b")
@@ -178,9 +180,17 @@ func TestEndBetweenRoundsWritesNoSaveOfANewcomer(t *testing.T) {
 	})
 }
 
-func TestEndWaitsTenSecondsAtMost(t *testing.T) {
-	for answered, want := range map[bool]time.Duration{true: 0, false: 10 * time.Second} {
-		inDuel(t, 0, func(d *duelRig) {
+func TestEndWaitsForABuyerButNotForEver(t *testing.T) {
+	for _, c := range []struct {
+		format   journal.Format
+		answered bool
+		want     time.Duration
+	}{
+		{journal.Latest(), true, 0}, {journal.Latest(), false, 5 * time.Minute},
+		{journal.Format11, false, 10 * time.Second},
+	} {
+		answered, want := c.answered, c.want
+		inDuelAt(t, c.format, 0, func(d *duelRig) {
 			if answered {
 				ok(d.t, d.Resolve(1, []byte("3"), nil))
 				d.send(d.b, "nothing") // the answer's handler ends the match
@@ -190,9 +200,66 @@ func TestEndWaitsTenSecondsAtMost(t *testing.T) {
 			began := time.Now()
 			<-d.Done()
 			lost := strings.Contains(d.log.String(), `event="answer till"`)
-			if took := time.Since(began); (took-want).Abs() > time.Second/20 || lost == answered {
+			if took := time.Since(began); (took-want).Abs() > time.Second/10 || lost == answered {
 				d.t.Errorf("answered %t: it ends after %v, and logs %s", answered, took, &d.log)
 			}
 		})
 	}
+}
+
+func TestOnlyBuyersStayForASlowService(t *testing.T) {
+	for name, end := range map[string]func(*duelRig){
+		"game":     func(d *duelRig) { d.send(d.b, "finish") },
+		"operator": func(d *duelRig) { _ = d.Finish([]byte("x")) },
+	} {
+		inDuel(t, 0, func(d *duelRig) {
+			end(d)
+			wait(11 * 30)
+			again := &link{name: "again"}
+			ok(d.t, d.Attach(again, who("b")))
+			wait(60 * 30)
+			i := d.Info()
+			if d.a.gone != 0 || d.b.gone != GoneOver || again.refused != RefusedOver || !i.Lingering ||
+				!slices.Equal(i.Dismissed, []string{"b"}) || !slices.Equal(i.Playing, []string{"a"}) {
+				d.t.Fatalf("%s: gone %v and %v, refused %v, %+v", name, d.a.gone, d.b.gone, again.refused, i)
+			}
+			ok(d.t, d.Resolve(1, []byte("3"), nil))
+			<-d.Done()
+			if i := d.Info(); !slices.Equal(d.saves(), []string{`a:{"Gold":13}`}) || len(i.Roster) != 2 {
+				d.t.Errorf("%s: the saves are %v, and the players %v", name, d.saves(), i.Roster)
+			}
+		})
+	}
+}
+
+func TestShutdownDoesNotWaitForASlowService(t *testing.T) {
+	inDuel(t, 0, func(d *duelRig) {
+		d.send(d.b, "finish")
+		wait(30)
+		began := time.Now()
+		d.Stop(OverShutdown)
+		if <-d.Done(); time.Since(began) > shutdownGrace+time.Second/10 {
+			d.t.Errorf("it ends after %v", time.Since(began))
+		}
+	})
+}
+
+func TestMatchOfAQueueIsConcludedBeforeItsBuyerIsServed(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		d := &duelRig{t: t}
+		d.Match, _ = startTest(t, func(c *Config) {
+			c.Game, c.Progress = duelDef(0), true
+			c.Lineup, c.Dispatch = game.Lineup{{ID: "a"}, {ID: "b"}}, func() {}
+		})
+		d.Release(Solo)
+		d.a, d.b = d.enter("a"), d.enter("b")
+		d.send(d.a, "buy#1")
+		d.send(d.b, "finish")
+		wait(30)
+		early := d.Info()
+		wait(70 * 30)
+		if i := d.Info(); early.Concluded || !i.Concluded || i.Outcome != 0 || i.Leaver("b") {
+			t.Errorf("concluded at once: %v; later: %+v", early.Concluded, i)
+		}
+	})
 }

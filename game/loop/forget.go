@@ -20,6 +20,9 @@ func (m *Match) Forget(id, why string) error {
 }
 
 func (p *planner) forgetPlayer(id string, why []byte) {
+	if s := p.ids[id]; s != nil {
+		p.loseSave(s)
+	}
 	p.kick(id, why, false)
 	if p.waiting != nil && p.waiting.ID == id {
 		p.waiting = nil

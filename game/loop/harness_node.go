@@ -141,7 +141,9 @@ func (h *Harness) Rename(number uint32, name string) {
 
 // Command queues a command of any size.
 func (h *Harness) Command(number uint32, data []byte) {
-	if s := h.seat(number); s != nil {
+	if s := h.seat(number); s != nil && (len(s.waiting.data) > 0 || h.plan.awaitsSaveOf(s)) {
+		s.waiting.data, s.waiting.bytes = append(s.waiting.data, data), s.waiting.bytes+len(data)
+	} else if s != nil {
 		s.command++
 		h.plan.event(journal.Event{Kind: game.EventCommand, Player: number, Number: s.command, Data: data})
 	}
@@ -298,14 +300,32 @@ func (h *Harness) Revoke(number uint32) {
 
 // Yielded reports whether a player's seat has given its save up, as planned.
 func (h *Harness) Yielded(number uint32) bool {
-	s := h.seat(number)
-	return s != nil && s.yielded
+	if s := h.seat(number); s != nil {
+		return s.yielded
+	}
+	_, lease := h.core.saves.YieldedBy(number)
+	return lease != 0
+}
+
+// Awaited is Info.Awaited.
+func (h *Harness) Awaited() []AwaitedSave { return h.plan.describeAwaited() }
+
+// AwaitsSaves reports whether any event waits for a save, so that no further round can begin.
+func (h *Harness) AwaitsSaves() bool { return h.core.awaitsSaves() }
+
+// MayEnter reports whether the player with an id can get a new seat, which they cannot while their leave waits.
+func (h *Harness) MayEnter(id string) bool {
+	return h.plan.mayHold(journal.Join{ID: id, Lease: h.leases + 1})
 }
 
 // Renew is Match.Renew. The save is the one that EachSave sets.
 func (h *Harness) Renew(number uint32) {
+	_, lease := h.core.saves.YieldedBy(number)
 	if s := h.seat(number); s != nil {
+		lease = s.who.Lease
+	}
+	if lease != 0 {
 		h.leases++
-		h.plan.renew(&Attach{Who: journal.Join{Lease: h.leases}, Replace: s.who.Lease})
+		h.plan.renew(&Attach{Who: journal.Join{Lease: h.leases}, Replace: lease})
 	}
 }

@@ -58,7 +58,7 @@ func TestHarnessDoesNotRecoverFromAPanic(t *testing.T) {
 }
 
 func TestHarnessWaitsForAPurchaseAtTheEnd(t *testing.T) {
-	for delay, want := range map[int]string{0: "13 110", 299: "13 110", 300: "10 110"} {
+	for delay, want := range map[int]string{0: "13 110", 300: "13 110", 8900: "13 110", 9000: "10 110"} {
 		s, err := gametest.New(loop.DuelDef(0), game.Setup{Hz: 30})
 		ok(t, err)
 		a, b := s.Join(game.Player{ID: "a"}), s.Join(game.Player{ID: "b"})

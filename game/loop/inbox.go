@@ -63,6 +63,7 @@ const (
 	itemBar        // attach has the lease
 	itemYield      // likewise
 	itemRenew      // attach has the save, and in Replace the lease that was yielded
+	itemForfeit    // attach has the lease
 	itemSync
 	itemRevived
 	itemGrant  // attach has the lease; data is the id and the grant
@@ -116,7 +117,7 @@ func (it *item) journaled() bool {
 	switch it.kind {
 	case itemAttach, itemAnswer, itemCommand, itemLeave, itemAdmin, itemKick, itemRemove, itemPause, itemFinish,
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
-		itemArrive, itemRevoke, itemYield, itemRenew,
+		itemArrive, itemRevoke, itemYield, itemRenew, itemForfeit,
 		itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
 		itemRename:
 		return true

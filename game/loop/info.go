@@ -44,6 +44,11 @@ type Info struct {
 	// LaterVersion is the version of the game from which the match has been rolled back, or 0.
 	LaterVersion uint32
 
+	Awaited   []AwaitedSave // those of Yielded for which events wait
+	Leaving   []string      // ids of the players whose leaves wait for such saves; they get no new seat meanwhile
+	Lingering bool          // the match has ended, and goes on only for buyers and such events
+	Dismissed []string      // with Lingering: ids of those of Present who have been told that it is over
+
 	Reservations []Reservation // see Match.NoteReservations; a change alone makes no new Info
 
 	Serial    uint32    // see Target
@@ -67,7 +72,7 @@ type Info struct {
 	Terms     Terms
 	Earlier   []Standings // the rounds that have ended, with Terms.RateOnce and a store
 	CalledOff bool        // the match, by the game
-	Concluded bool        // the match has stopped, and nothing has cut a round short but its players
+	Concluded bool        // the match has stopped or lingers, and nothing has cut a round short but its players
 	Scored    bool        // with Concluded: the game has scores
 
 	attendance []Attendance      // nil without behavior.Attendance; see Contest
@@ -147,7 +152,16 @@ func (m *Match) describe() *Info {
 	}
 	i.Parting = c.saves.PartingLeases()
 	i.Yielded, i.Moving = c.saves.Holds(c.pending.Moving())
-	i.closing = c.Closing()
+	i.Awaited = m.plan.describeAwaited()
+	for _, p := range c.saves.Leaving(nil) {
+		i.Leaving = append(i.Leaving, p.ID)
+	}
+	i.closing, i.Lingering = c.Closing(), c.finale.Lingering()
+	for _, s := range m.plan.seats {
+		if s.dismissed {
+			i.Dismissed = append(i.Dismissed, s.id)
+		}
+	}
 	if c.finale.On() {
 		i.Scores = c.finale.Scores()
 	} else {

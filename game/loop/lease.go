@@ -3,6 +3,7 @@ package loop
 import (
 	"slices"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -44,6 +45,8 @@ func (p *planner) revoke(lease uint64, evict bool) {
 		}
 	case i >= 0:
 		p.evict(p.seats[i])
+	case slices.ContainsFunc(c.saves.PartingWith(lease), c.saves.LeaveWaits): // perhaps for the match that asks
+		p.yield(lease)
 	}
 	p.event(journal.Event{Kind: journal.EventSync})
 }
@@ -54,6 +57,8 @@ func (p *planner) mayHold(who journal.Join) bool {
 	switch {
 	case !c.storesSaves() || who.Bot || who.Spectator:
 		return true
+	case slices.ContainsFunc(c.saves.Leaving(nil), func(x game.Player) bool { return x.ID == who.ID }):
+		return false
 	case who.Lease == 0:
 		return !c.head.World
 	}

@@ -157,7 +157,8 @@ func (c *Core) showLineup(i *Info, stop Outcome) {
 	i.Earlier, i.CalledOff = s.Earlier, s.CalledOff
 	i.Rounds, i.attendance = contest.Rounds(&c.head), s.Attendance
 	i.refusals = s.Refusals
-	if s.Lineup != nil && c.stopped && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
+	over := c.stopped || c.finale.Lingering()
+	if s.Lineup != nil && over && (stop == 0 || stop == OverEmpty || stop == OverFinished) {
 		i.Concluded = c.phase == Ended || c.phase == Running && c.finale.Deserted(deserted(c.players))
 		i.Scored = c.contest.Scored(c.contestTick())
 	}

@@ -74,5 +74,8 @@ func (c *Core) savesTick() *saves.Tick {
 
 // finaleFacts returns what the finale is told.
 func (c *Core) finaleFacts() finale.Facts {
-	return finale.Facts{Head: &c.head, Def: &c.def, Game: c.world, Pending: &c.pending, Tick: c.tick, Order: c.cur.order}
+	return finale.Facts{
+		Head: &c.head, Def: &c.def, Game: c.world, Pending: &c.pending, Tick: c.tick, Order: c.cur.order,
+		AwaitsSaves: c.awaitsSaves(),
+	}
 }

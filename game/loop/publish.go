@@ -151,6 +151,10 @@ func (m *Match) changed(rec *journal.Record) bool {
 	if m.owesInfo() || m.infos.newest.Locked != m.locked() || m.core.cur.moved {
 		return true
 	}
+	i := m.infos.newest
+	if i.Lingering != m.core.finale.Lingering() || len(i.Leaving) != len(m.core.saves.Leaving(nil)) {
+		return true
+	}
 	if m.infos.newest.Paused != m.core.paused || m.infos.newest.WantedBots != m.wantedBots() {
 		return true
 	}

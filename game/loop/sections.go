@@ -56,6 +56,9 @@ var sections = []section{
 	// From Format11 on.
 	finaleSection(16, finale.SlotFinale),
 	savesSection(17, 0, saves.SlotHolds),
+
+	// From Format12 on.
+	savesSection(18, 0, saves.SlotLeaves),
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

@@ -40,13 +40,15 @@ type Seat struct {
 	Message    uint32 // last reliable message that the player is known to have processed
 	Tick       uint32
 
-	// Rows is set only for Ender.Removed, if there are messages: the state after Tick, sorted. It is valid during the
+	// Rows is set only for Ender.Removed, with messages or Over: the state after Tick, sorted. It is valid during the
 	// call.
 	Rows *game.Rows
 	// To is set only for Ender.Removed, if the player has been transferred.
 	To Onward
 	// Evicted is set only for Ender.Removed, if the player has entered another match with their save.
 	Evicted bool
+	// Over is set only for Ender.Removed, if the match has ended, and goes on only for the purchases of others.
+	Over bool
 }
 
 // Refusal says why a link was not let in.
@@ -74,6 +76,7 @@ const (
 	GoneRemoved                       // by the game or an operator
 	GoneSequence                      // a sequence number out of bounds
 	GoneFailed                        // the match is a world whose game logic has failed
+	GoneOver                          // see Seat.Over
 )
 
 // Outcome says how a match ended.

@@ -75,6 +75,8 @@ func (c *Core) handEvents() {
 		case slices.Contains(unjoined, e.Player):
 		case id.Kind == cause.Command && c.causes.DeclinesAny() && c.causes.Declined(id) == cause.Postponed:
 			postponed = append(postponed, e)
+		case id.Kind == cause.Leave && c.saves.HoldLeave(c.savesTick(), e.Player, c.awaitedByEvents()):
+			c.late = append(c.late, e)
 		case c.causes.Skips(id) && c.causes.Halted(): // the leave waits for the fix that the world needs anyway
 			c.late = append(c.late, e)
 		case c.causes.Skips(id):

@@ -50,7 +50,7 @@ func (c *Core) tickOfNextRetry() uint32 {
 // idleTicks is IdleUntil without dates, for which no ticks need to pass.
 func (c *Core) idleTicks() uint32 {
 	if !c.CanSleep() || c.stopped || c.phase == Ended || len(c.late) > 0 || c.pending.HasInbound() ||
-		!c.pending.Idle() {
+		!c.pending.Idle() || !c.paused && c.awaitsSaves() {
 		return 0
 	}
 	until, kept := uint32(math.MaxUint32), c.def.Unattended || c.head.World

@@ -35,7 +35,8 @@ type tickState struct {
 	ended      bool // a round or the match has got a result
 	roundEnded bool // a round that was running has
 	closed     bool // the match has begun to close; see finale.go
-	drained    bool // it has been closing in place of the game's own tick
+	drained    bool // it has been closing or waiting in place of the game's own tick
+	between    bool // the game has run between rounds, and only for the events that wait for saves
 	moved      bool // somebody's team or name was changed
 	removed    []removal
 	departed   []*player // as they were when they were removed

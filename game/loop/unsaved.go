@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -47,6 +48,11 @@ func (s *search) remedy(many bool) (culprits []cause.ID, differs bool) {
 		culprits, s.unsaved[f.Event] = append(culprits, f.Event), f
 	}
 	for _, f := range r.Remove {
+		if s.m.core.saves.LeaveWaits(f.Player) { // Step never waits, so the game does without that leave
+			id := cause.ID{Kind: cause.Leave, Player: f.Player}
+			culprits, s.unsaved[id] = append(culprits, id), f
+			continue
+		}
 		leaves := func(e journal.Event) bool {
 			return e.Player == f.Player && (e.Kind == game.EventLeave || e.Kind == journal.EventKick)
 		}
@@ -66,7 +72,11 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 	}
 	s.replies = s.replies || s.m.core.causes.Replies
 	for _, id := range skips {
-		if f, unsaved := s.unsaved[id]; unsaved {
+		if f, unsaved := s.unsaved[id]; unsaved && s.waitsForSave(f) {
+			if f.Event.Kind != 0 { // else it is a leave that cannot wait, and is skipped
+				list = append(list, f.Reason.For(f.Player))
+			}
+		} else if unsaved {
 			if (f.Grant || s.canWait[id]) && s.rec.Tick < s.m.faults.toldUntil[f.Player] {
 				f.Player = 0
 			}
@@ -79,6 +89,11 @@ func (s *search) withReasons(skips []cause.ID) (list []cause.ID) {
 		list = append(list, id)
 	}
 	return list
+}
+
+// waitsForSave reports whether a fault is one for which events wait until a save is back.
+func (s *search) waitsForSave(f cause.SaveFault) bool {
+	return f.Reason == cause.SaveYielded && s.m.core.has(behavior.WaitsForSaves)
 }
 
 // reportUnsaved follows a search, and returns those of its skips that are due to panics.
@@ -102,6 +117,9 @@ func (m *Match) reportUnsaved(s *search, skips []cause.ID) (panicked []cause.ID)
 			continue
 		}
 		harmless := id.Kind == cause.Command || id.Kind == cause.Method || f.Grant || s.canWait[id] // refused, or waits
+		if s.waitsForSave(f) {
+			harmless = id.Kind >= cause.Arrival && id.Kind != cause.Input || m.core.saves.LeaveWaits(id.Player)
+		}
 		if f.Reason != cause.SaveYielded || !harmless {
 			m.core.notify(f.Notice())
 		}

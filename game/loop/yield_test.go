@@ -16,7 +16,11 @@ import (
 
 // inYieldedVault runs a test after the seat of "a" has given its save up.
 func inYieldedVault(t *testing.T, name string, run func(*testing.T, *vaultRig)) {
-	inVaultAt(t, name, journal.Latest(), vaultRules(), func(t *testing.T, v *vaultRig) {
+	inYieldedVaultAt(t, name, journal.Latest(), run)
+}
+
+func inYieldedVaultAt(t *testing.T, name string, f journal.Format, run func(*testing.T, *vaultRig)) {
+	inVaultAt(t, name, f, vaultRules(), func(t *testing.T, v *vaultRig) {
 		ok(t, v.Yield(1))
 		wait(3)
 		if !slices.Equal(v.Info().Yielded, []uint64{1}) {
@@ -53,9 +57,9 @@ func TestYieldedSaveRefusesCommands(t *testing.T) {
 	}
 }
 
-func TestYieldedSaveDropsOtherChanges(t *testing.T) {
+func TestYieldedSaveDropsOtherChangesInFormat11(t *testing.T) {
 	for _, handler := range []string{"timer", "outcome", "input", "step", "join", "leave"} {
-		inYieldedVault(t, handler, func(t *testing.T, v *vaultRig) {
+		inYieldedVaultAt(t, handler, journal.Format11, func(t *testing.T, v *vaultRig) {
 			v.play(handler, "earn")
 			if handler != "leave" {
 				v.wantLive(1, 100)
@@ -77,7 +81,7 @@ func TestDroppedAnswerIsLoggedWithItsRequest(t *testing.T) {
 			c.Game.Door = nil
 			c.World = false
 			c.Name = ""
-			c.Format = journal.Latest()
+			c.Format = journal.Format11
 			c.Log = slog.New(slog.NewTextHandler(&log, nil))
 		})
 		tell(t, m, l, "buy")

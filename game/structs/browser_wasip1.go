@@ -131,6 +131,8 @@ func (*match) findLiveSaves()                  {}
 func (*match) abandoned() bool                 { return false }
 func (m *match) runStep()                      { m.rules.Step(m.state, &m.tick) }
 func (*match) unjoined(*game.Tick) []uint32    { return nil }
+func (*match) holdEnd(ending, []byte) bool     { return false }
+func (m *match) roundIsOver() bool             { return m.tick.Intermission }
 func (*match) endStep()                        {}
 func (*match) followHost(*game.Tick)           {}
 

@@ -289,12 +289,14 @@ func (m *match) runHandlers(t *game.Tick) {
 	if !m.endRequests() {
 		return
 	}
-	t.Answers = withoutDeclined(m.causes, cause.Answers, t.Answers)
+	t.Answers = m.withoutRefunded(withoutDeclined(m.causes, cause.Answers, t.Answers))
 	t.Transferred = withoutDeclined(m.causes, cause.Transferred, t.Transferred)
 	t.Arrivals = withoutDeclined(m.causes, cause.Arrivals, t.Arrivals)
-	if !t.Intermission {
+	m.resumeAwaiting()
+	if !m.roundIsOver() {
 		m.fireTimers()
 	}
+	m.resumeEnd()
 }
 
 // RandomReply returns a well-formed reply of a service with random values, or nil. Package gametest answers with these.

@@ -113,13 +113,19 @@ func (m *match) dropUnsaved() {
 }
 
 // timerDetail has the optional fields of a timer. A match may save 100,000 timers in a tick, so timer.Detail has them
-// encoded: nothing if all are zero, and else a byte for unhandled, varints for date and player, and the marks.
+// encoded: nothing if all are zero, and else a byte of flags, varints for date and player, and the marks.
 type timerDetail struct {
 	unhandled bool      // this is no timer of the game, but an event that waits its turn among them
 	date      game.Time // 0 for a timer that counts ticks
-	player    uint32    // whose event has started the timer, or 0
+	awaits    bool      // it waits for a yielded save; see saved_yielded.go
+	player    uint32    // with awaits, whose save that is; else whose event has started the timer, or 0
 	marks     journal.Marks
 }
+
+const (
+	flagUnhandled = 1 << iota
+	flagAwaits
+)
 
 func (d timerDetail) encode() string {
 	if d == (timerDetail{}) {
@@ -127,7 +133,10 @@ func (d timerDetail) encode() string {
 	}
 	b := make([]byte, 1, 32)
 	if d.unhandled {
-		b[0] = 1
+		b[0] |= flagUnhandled
+	}
+	if d.awaits {
+		b[0] |= flagAwaits
 	}
 	return string(d.marks.Append(binary.AppendUvarint(binary.AppendVarint(b, int64(d.date)), uint64(d.player))))
 }
@@ -142,7 +151,7 @@ func (x timer) detail() timerDetail {
 	b = b[max(n, 0):]
 	player, n := binary.Uvarint(b)
 	marks := decodeMarks(x.Detail[len(x.Detail)-len(b)+max(n, 0):])
-	return timerDetail{x.isUnhandled(), game.Time(date), uint32(player), marks}
+	return timerDetail{x.isUnhandled(), game.Time(date), x.awaitsSave(), uint32(player), marks}
 }
 
 func decodeMarks(encoded string) (marks journal.Marks) {
@@ -165,7 +174,19 @@ func (m *match) newTimer(due, id uint32, name string, data []byte, d timerDetail
 }
 
 func (x timer) isUnhandled() bool {
-	return x.Type == unhandledType || x.Detail != "" && x.Detail[0] == 1
+	return x.Type == unhandledType || x.Detail != "" && x.Detail[0]&flagUnhandled != 0
+}
+
+func (x timer) awaitsSave() bool { return x.Detail != "" && x.Detail[0]&flagAwaits != 0 }
+
+// awaiting returns a timer that waits for a player's save, or does so no longer.
+func (x timer) awaiting(awaits bool, player uint32) timer {
+	if awaits || x.awaitsSave() {
+		d := x.detail()
+		d.awaits, d.player = awaits, player
+		x.Detail = d.encode()
+	}
+	return x
 }
 
 // name returns the name of the type of a timer's event.

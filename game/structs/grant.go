@@ -15,16 +15,15 @@ import (
 type Grant[T any] struct {
 	Name string // 1 to 32 lower-case letters, digits and hyphens
 
-	// Refund has a refused grant go to its sender instead, unless the game has a [GrantOutcome] for it. Set it if Send
-	// moves the value out of the sender's save, and not for a reward, which they could then give to themselves.
-	// With a GrantOutcome, it applies if the match ends before that has run.
+	// Refund has [Grant.Send] name the command's player as the one who pays, as SendFrom does. Without it, Send gives a
+	// reward, which is not refunded. SendFrom ignores it.
 	Refund bool
 }
 
 // SendFrom gives a value to the player with the ID to, and returns at once; see [game.Tick.Grant]. from is the ID of
 // the player who pays for it, or "" for a reward. Take the value out of their save in the same tick: the grant then
-// fails if that change cannot be stored. A refund goes to them, even if they have left. Unless the game has a
-// [GrantOutcome], a grant that exceeds [game.MaxPendingWrites] is sent later.
+// fails if that change cannot be stored. A refused grant goes back to them, even if they have left, and one that
+// exceeds [game.MaxPendingWrites] is sent later. A [GrantOutcome] replaces both, unless the match ends before it runs.
 //
 // SendFrom panics if value cannot be encoded as JSON. In client-side prediction, it does nothing.
 func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {
@@ -33,7 +32,7 @@ func (g Grant[T]) SendFrom(t *Tick, from, to string, value T) {
 	}
 }
 
-// Send is [Grant.SendFrom] for the player whose command is running.
+// Send is [Grant.SendFrom] for the player whose command is running, who gets a refund only with Refund.
 //
 // Elsewhere the grant has no sender, and so nobody gets a refund. For a kind with Refund that is a mistake: the grant is
 // delivered, but gametest.Check and check-matches fail.

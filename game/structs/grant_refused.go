@@ -4,6 +4,7 @@ package structs
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
@@ -17,7 +18,7 @@ import (
 // resendSeconds is how long a grant waits whose player has too many.
 const resendSeconds = 60
 
-// refundNote is the Note of the call of a grant with Refund.
+// refundNote is the Note of the call of a grant with Refund, or whose payer SendFrom names.
 const refundNote = "r"
 
 // Grant is [game.Tick.Grant].
@@ -157,6 +158,19 @@ func (m *match) rescueGrant(u *unhandled) bool {
 		return false
 	}
 	return true
+}
+
+// withoutRefunded hides the refusals that rescueGrant deals with from Rules.Step, which might refund them again.
+func (m *match) withoutRefunded(answers []game.Answer) []game.Answer {
+	refunded := func(a game.Answer) bool {
+		g, ok := a.Grant()
+		return ok && string(a.Note) == refundNote && g.From != "" && errors.Is(a.Err, game.ErrCallRefused) &&
+			m.handler(onGrantOutcome, g.Kind) == nil
+	}
+	if !slices.ContainsFunc(answers, refunded) || !m.has(behavior.RefundedPayers) {
+		return answers
+	}
+	return slices.DeleteFunc(slices.Clone(answers), refunded)
 }
 
 // resendGrant repeats or refunds a grant. Only the store's refusals have a code, and they follow a stored payment.

@@ -33,6 +33,7 @@ func (t *Tick) grant(g game.Grant, value any, refund, named bool) {
 	m := t.match
 	switch {
 	case named:
+		refund = refund || g.From != "" && m.has(behavior.RefundedPayers)
 	case t.sender != 0:
 		g.From = t.presentOrLeaving(t.sender).ID
 	case refund:

@@ -50,6 +50,7 @@ const (
 	onGrant     trigger = "grant"
 
 	onGrantOutcome trigger = "outcome of grant"
+	onEnd          trigger = "end of" // of a round or the match that waits; it has no handler
 )
 
 // Command declares a command that players can send, with an argument of type A. Use struct{} if it needs none. The name

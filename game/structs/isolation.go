@@ -20,6 +20,7 @@ type isolation struct {
 	census     census         // outlasts the Step
 	hostFormat journal.Format // likewise; 0 until a host has told it
 	told       []uint32       // see tellUnsaved
+	ending     bool           // the end of the round waited when this Step began
 
 	overflows map[uint32]overflow // by player
 	requests  requests
@@ -49,6 +50,7 @@ func (m *match) handleEvents(t *game.Tick) bool {
 	if m.causes != nil {
 		m.causes.Replies = true
 	}
+	m.ending = m.rules.Def.Saves && m.countWaiting().ends
 	m.beginSaves()
 	m.sendQueuedGrants()
 	for i := range t.Events {
@@ -91,7 +93,7 @@ func (m *match) run(id cause.ID, d cause.Detail, handler func()) cause.Reason {
 		}
 	})
 	why := m.causes.Declined(id)
-	if why != 0 && id.Kind != cause.Command { // which has a reply
+	if why != 0 && id.Kind != cause.Command && !m.waitsForSave(why) { // which has a reply
 		m.tellUnsaved(m.causes.DeclinedFor(id), why)
 	}
 	return why
@@ -191,7 +193,7 @@ func (m *match) endStep() {
 	m.writeLiveSaves()
 	m.dropUnsaved()
 	if r := m.recorder(); r != nil {
-		r.Waiting = m.countWaiting().events
+		r.Waiting = m.countWaiting().faults()
 		if m.backlog.needsRoom {
 			r.RetryIn(m.tick.ticks(float64(max(retrySeconds, r.Waiting/retriesPerSecond))))
 		}

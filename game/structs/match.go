@@ -235,14 +235,14 @@ func (m *match) advance(t *game.Tick) {
 	if m.abandoned() {
 		return
 	}
-	if m.rules.Input.apply != nil && !t.Intermission {
+	if m.rules.Input.apply != nil && !m.roundIsOver() {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {
 				m.input(p.Number, m.rules.Input.controls.sample(t, p.Number))
 			}
 		}
 	}
-	if m.rules.Step != nil && !t.Intermission {
+	if m.rules.Step != nil && !m.roundIsOver() {
 		m.runStep()
 	}
 	m.script.settle() // queued input may make calls

@@ -46,6 +46,7 @@ func (m *match) Migrate(t *game.Tick, change game.Migration) {
 		m.release = release{Highest: m.lastMigration()}
 		m.markTimers(had)
 	}
+	m.keepAwaiting()
 	m.runLoaded()
 	m.reloadLiveSaves(earlier, change.From < change.To)
 	for _, x := range m.migrations {

@@ -32,16 +32,45 @@ type Tick struct {
 func (t *Tick) Send(to game.Channel, message any) { t.send(to, message) }
 
 // End ends the round after this tick; see [game.Tick.End]. The result is sent and stored as JSON, and may be nil.
-func (t *Tick) End(result any) { t.Tick.End(t.encodeResult(result)) }
+func (t *Tick) End(result any) { t.end(endRound, result) }
 
 // Finish ends the match after this tick; see [game.Tick.Finish]. The result is encoded as for [Tick.End].
-func (t *Tick) Finish(result any) { t.Tick.Finish(t.encodeResult(result)) }
+func (t *Tick) Finish(result any) { t.end(endMatch, result) }
 
 // CallOffRound ends a round that does not count; see [game.Tick.CallOffRound]. The result is encoded as for [Tick.End].
-func (t *Tick) CallOffRound(result any) { t.Tick.CallOffRound(t.encodeResult(result)) }
+func (t *Tick) CallOffRound(result any) { t.end(callOffRound, result) }
 
 // CallOffMatch ends a match that does not count; see [game.Tick.CallOffMatch]. The result is encoded as for [Tick.End].
-func (t *Tick) CallOffMatch(result any) { t.Tick.CallOffMatch(t.encodeResult(result)) }
+func (t *Tick) CallOffMatch(result any) { t.end(callOffMatch, result) }
+
+// An ending is one of the four methods above. The values are stored.
+type ending string
+
+const (
+	endRound     ending = "round"
+	endMatch     ending = "match"
+	callOffRound ending = "round that is called off"
+	callOffMatch ending = "match that is called off"
+)
+
+func (t *Tick) end(how ending, result any) {
+	if encoded := t.encodeResult(result); !t.match.holdEnd(how, encoded) {
+		t.endNow(how, encoded)
+	}
+}
+
+func (t *Tick) endNow(how ending, result []byte) {
+	switch how {
+	case endRound:
+		t.Tick.End(result)
+	case endMatch:
+		t.Tick.Finish(result)
+	case callOffRound:
+		t.Tick.CallOffRound(result)
+	case callOffMatch:
+		t.Tick.CallOffMatch(result)
+	}
+}
 
 func (t *Tick) encodeResult(result any) []byte { return t.encodeFor(t.audienceOf(game.All), result) }
 

@@ -46,6 +46,9 @@ func (m *match) Postpone(ticks uint32) {
 			}
 		}
 	}
+	if len(m.census.awaited) > 0 {
+		m.census = census{}
+	}
 	if m.release.Until != 0 {
 		m.release.Until += ticks
 	}
@@ -127,8 +130,16 @@ func (m *match) runTimer(i int) {
 	x := d.Timers[i]
 	copy(d.Timers[1:], d.Timers[:i])
 	d.Timers = d.Timers[1:]
+	m.runRemoved(x)
+}
+
+// runRemoved fires a timer that is in neither list any more, or has it wait.
+func (m *match) runRemoved(x timer) {
 	detail := cause.Detail{Name: x.name(), Lost: x.Event, Many: !x.isUnhandled(), Waits: true}
-	if why := m.run(cause.ID{Kind: cause.Timer, Number: x.ID}, detail, func() { m.fire(x) }); why != 0 {
+	id := cause.ID{Kind: cause.Timer, Number: x.ID}
+	if why := m.run(id, detail, func() { m.fire(x) }); m.waitsForSave(why) {
+		m.awaitSave(x, m.causes.DeclinedFor(id))
+	} else if why != 0 {
 		m.wait(x, x.notice(), why)
 	}
 }
@@ -138,13 +149,13 @@ func (m *match) fire(x timer) {
 	case m.retired(x):
 		m.tick.Log("timer dropped: this version of the game cannot handle it", "type", x.name(), "lost", x.Event)
 		if m.amended(behavior.KeptRetiredTimers) {
-			m.release.Timers = append(m.release.Timers, x) // this version starts no more of them
+			m.release.Timers = append(m.release.Timers, x.awaiting(false, 0)) // this version starts no more of them
 		}
 		return
 	case err != nil && m.amended(behavior.WaitingEvents):
 		m.wait(x, x.notice(), err)
 		return
-	case x.Due < m.tick.N: // only the game knows whom it was for
+	case x.Due < m.tick.N && !x.awaitsSave(): // only the game knows whom it was for
 		n := x.notice()
 		n.Kind, n.Why = cause.Late, "its player may have left"
 		m.notify(n)

@@ -145,6 +145,8 @@ func (m *match) obstacle(u *unhandled) error {
 // needsHandler reports whether something would be lost if an event had no handler.
 func (m *match) needsHandler(u *unhandled) bool {
 	switch def := &m.rules.Def; u.Trigger {
+	case onEnd:
+		return false
 	case onService:
 		return !slices.Contains(def.Services, u.Name)
 	case onArrival, onOutcome:
@@ -167,7 +169,10 @@ func (m *match) deliver(id cause.ID, d cause.Detail, u *unhandled) {
 			m.handle(u)
 		}
 	})
-	if why != 0 {
+	if m.waitsForSave(why) { // and so does a player who awaits it
+		m.deferred.LastTimer++
+		m.awaitSave(m.newWaiting(m.tick.N, m.deferred.LastTimer, *u), m.causes.DeclinedFor(id))
+	} else if why != 0 {
 		m.setAside(u, why)
 	} else if m.causes.Skips(id) {
 		m.replyAwaited(&u.Answer, nil, serviceFailed(u.Name))
@@ -186,6 +191,8 @@ func (m *match) setAside(u *unhandled, why error) {
 func (m *match) handle(u *unhandled) {
 	m.saves.event = u
 	switch h := m.handler(u.Trigger, u.Name); {
+	case u.Trigger == onEnd:
+		m.tick.endNow(ending(u.Name), u.data())
 	case h == nil:
 		if m.causes != nil {
 			m.causes.ForStep = true

@@ -236,7 +236,8 @@ func (m *match) checkSaves(id cause.ID) {
 		w.Event = id
 		preventable := id.Kind != 0 || m.seated(w.Player) // by removing them before Step
 		request := id.Kind == cause.Command || id.Kind == cause.Method
-		if w.silent && isHandler(id) || w.Reason == cause.SaveYielded && request || preventable && m.duplicates(w) {
+		yielded := w.Reason == cause.SaveYielded && request || preventable && m.waitsForSave(w.Reason)
+		if w.silent && isHandler(id) || yielded || preventable && m.duplicates(w) {
 			m.fault(w.SaveFault)
 			continue
 		}

@@ -12,7 +12,8 @@ import (
 
 // What the game cannot handle now waits in release.Timers: it has no handler, cannot read the value, panics, or cannot
 // write a save. Each change of version makes those timers run again, and so does cause.Tracker.Retries. Answers and
-// transfers wait as timers too; see unhandled.go. Grants wait in the store.
+// transfers wait as timers too; see unhandled.go. Grants wait in the store. The list also has the events that wait for
+// a yielded save; see saved_yielded.go.
 
 const (
 	maxWaitingBytes  = 16 << 20 // of their events; maxTimers bounds their number
@@ -33,6 +34,31 @@ type backlog struct {
 type census struct {
 	valid         bool
 	events, bytes int
+
+	// Of the events that wait for yielded saves, which is no fault.
+	awaiting int
+	awaited  []cause.AwaitedSave
+	ends     bool // the end of the round waits for them
+}
+
+func (c *census) add(x timer) {
+	c.events, c.bytes = c.events+1, c.bytes+len(x.Event)
+	if !x.awaitsSave() {
+		return
+	}
+	c.awaiting++
+	if player := x.detail().player; player != 0 {
+		c.awaited = cause.AddAwaited(c.awaited, cause.AwaitedSave{Player: player, Since: x.Due})
+	} else {
+		c.ends = true
+	}
+}
+
+// faults returns how many events wait because something is wrong.
+func (c *census) faults() int { return c.events - c.awaiting }
+
+func (c *census) hasRoom(x timer) bool {
+	return c.events < maxTimers && c.bytes+len(x.Event) <= maxWaitingBytes
 }
 
 func (m *match) setWaiting(list []timer) { m.release.Timers, m.census = list, census{} }
@@ -42,8 +68,8 @@ func (m *match) countWaiting() *census {
 	if !c.valid {
 		c.valid = true
 		for _, x := range m.release.Timers {
-			if !m.retired(x) {
-				c.events, c.bytes = c.events+1, c.bytes+len(x.Event)
+			if x.awaitsSave() || !m.retired(x) {
+				c.add(x)
 			}
 		}
 	}
@@ -61,10 +87,12 @@ func (m *match) lacksHandler(x timer) bool {
 // wait adds a timer to those that wait, unless they are at their bound. The notice says what it is.
 func (m *match) wait(x timer, n cause.Notice, why error) {
 	n.Kind, n.Why = cause.Waits, why.Error()
-	if c := m.countWaiting(); c.events >= maxTimers || c.bytes+len(x.Event) > maxWaitingBytes {
+	if c := m.countWaiting(); !c.hasRoom(x) {
 		n.Kind, n.Why = cause.Lost, n.Why+", and too many events wait"
 	} else {
-		m.release.Timers, c.events, c.bytes = append(m.release.Timers, x), c.events+1, c.bytes+len(x.Event)
+		x = x.awaiting(false, 0)
+		m.release.Timers = append(m.release.Timers, x)
+		c.add(x)
 	}
 	m.backlog.needsRoom = m.backlog.needsRoom || isUnsaved(why)
 	m.notify(n)
@@ -109,12 +137,16 @@ func isUnsaved(why error) bool {
 // retryWaiting starts those waiting timers again that this version can read, if it is time for that.
 func (m *match) retryWaiting() {
 	attended := slices.ContainsFunc(m.tick.Players, func(p game.Player) bool { return p.Online })
-	if !m.recorder().Retries(m.countWaiting().events > 0, attended) {
+	if !m.recorder().Retries(m.countWaiting().faults() > 0, attended) {
 		return
 	}
 	var rest []timer
 	reported := false
 	for _, x := range m.release.Timers {
+		if x.awaitsSave() {
+			rest = append(rest, x)
+			continue
+		}
 		why := m.obstacleOf(x)
 		if why == nil {
 			m.deferred.Timers = append(m.deferred.Timers, x)

@@ -99,6 +99,11 @@ const (
 	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
 	GuardedMessages = Behavior(journal.Format12) // the tags own and team also hide fields in messages and results
 	RestoredRandom  = Behavior(journal.Format12) // a restored or imported world draws other numbers than before
+
+	WaitsForSaves  = Behavior(journal.Format12) // an event that would change a yielded save waits for it
+	FinalPurchases = Behavior(journal.Format12) // a match that has ended waits for its buyers as a leave does
+	StayingBuyers  = Behavior(journal.Format12) // a command that awaits a service is refused during a transfer
+	RefundedPayers = Behavior(journal.Format12) // a grant whose payer SendFrom names is refunded
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

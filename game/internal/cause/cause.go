@@ -119,6 +119,8 @@ type Calls interface {
 	MarkRepeat(attempt string)
 	// QueueGrant adds a grant beyond the limits of calls.Admit, and keeps its bytes. The caller bounds such grants.
 	QueueGrant(game.Call)
+	// InTransfer reports whether a player is on their way to another match.
+	InTransfer(player uint32) bool
 	// CallCount returns their number.
 	CallCount() int
 	// RequestBytes returns the size of all their requests.
@@ -154,6 +156,7 @@ type Tracker struct {
 	Calls     Calls
 	Watched   []uint32 // players whose saves are checked after each handler
 	Yielded   []uint32 // players whose saves must not change, because another match may have them
+	Leaving   bool     // the leave of a player waits for such a save
 
 	// The tick leaves these for the host.
 	Decided []ID // to be added to a new record

@@ -63,3 +63,19 @@ func (t *Tracker) Remedy(many bool) (r Remedy) {
 	}
 	return r
 }
+
+// An AwaitedSave is a yielded save for which events wait.
+type AwaitedSave struct {
+	Player uint32 // whose it is
+	Since  uint32 // the tick in which the oldest of those events was due
+}
+
+// AddAwaited adds an event to a list that has one entry for each save.
+func AddAwaited(list []AwaitedSave, x AwaitedSave) []AwaitedSave {
+	i := slices.IndexFunc(list, func(other AwaitedSave) bool { return other.Player == x.Player })
+	if i < 0 {
+		return append(list, x)
+	}
+	list[i].Since = min(list[i].Since, x.Since)
+	return list
+}

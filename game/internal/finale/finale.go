@@ -24,6 +24,10 @@ type State struct {
 	deserted bool   // no person had a seat at the end
 	left     uint32 // ticks for which it still waits for services
 	scores   []PlayerScore
+
+	// With behavior.FinalPurchases.
+	hurried   bool // the node cannot wait beyond left
+	lingering bool // left has run out, and the match waits only for buyers and yielded saves
 }
 
 // PlayerScore is a line of the score table with the player's name.
@@ -43,6 +47,8 @@ type Facts struct {
 	Pending *pending.State
 	Tick    uint32
 	Order   Order
+
+	AwaitsSaves bool // events wait for yielded saves
 }
 
 // An Order is what a tick's journal.EventStop and journal.EventFinish ask for.
@@ -67,8 +73,11 @@ func (s *State) Closing() bool { return s.closing }
 // On is Closing with behavior.FinalAnswers. Without that, a match waits only for its transfers and grants.
 func (s *State) On() bool { return s.on }
 
-// KeepsSeats reports whether the match still waits for services.
-func (s *State) KeepsSeats() bool { return s.left > 0 }
+// KeepsSeats reports whether the match still waits for services or saves, whose events may need any seat.
+func (s *State) KeepsSeats() bool { return s.left > 0 || s.lingering }
+
+// Lingering reports whether the match is over for all but its buyers. That stays so when it stops.
+func (s *State) Lingering() bool { return s.lingering }
 
 // Deserted reports whether no person has a seat, which now says, or had one when the match ended.
 func (s *State) Deserted(now bool) bool {
@@ -89,7 +98,7 @@ func (s *State) DeferEnd(f Facts, deserted bool) bool {
 		return waits
 	}
 	next := State{closing: true, on: true, left: Grace(f.Head.Hz), deserted: deserted}
-	next.obey(f.Order)
+	next.obey(f)
 	if !next.delaysEnd(f) {
 		return false
 	}
@@ -99,15 +108,26 @@ func (s *State) DeferEnd(f Facts, deserted bool) bool {
 
 // EndTick follows a tick in which the finale was On, and reports whether the match still waits.
 func (s *State) EndTick(f Facts) (waits bool) {
-	s.obey(f.Order)
+	s.obey(f)
 	s.left -= min(s.left, 1)
+	s.lingering = s.lingering || s.left == 0 && s.lingers(f)
 	return s.delaysEnd(f)
 }
 
-func (s *State) obey(o Order) {
-	if o.given {
+func (s *State) obey(f Facts) {
+	if o := f.Order; o.given {
 		s.ordered, s.left = true, min(s.left, o.grace)
+		s.hurried = s.hurried || o.grace < Grace(f.Head.Hz) && behavior.FinalPurchases.In(f.Head.Format)
 	}
+}
+
+// lingers reports whether the match waits for an event that is paid for, or holds up a save. Either outlasts Grace.
+func (s *State) lingers(f Facts) bool {
+	if !behavior.FinalPurchases.In(f.Head.Format) || s.hurried && s.left == 0 {
+		return false
+	}
+	facts := pending.Facts{Head: f.Head, Tick: f.Tick}
+	return f.AwaitsSaves || f.Pending.Buyers(facts, f.Game, f.Def.Saves && f.Head.HasStore(), false).Any()
 }
 
 // delaysEnd reports whether a match that has ended still waits.
@@ -115,9 +135,10 @@ func (s *State) delaysEnd(f Facts) bool {
 	return !s.ordered && f.Pending.AwaitsTransfers() || s.AwaitsServices(f)
 }
 
-// AwaitsServices reports whether a match that has ended still waits for an answer of its own services.
+// AwaitsServices reports whether a match that has ended still waits for an answer of its own services, or a save.
 func (s *State) AwaitsServices(f Facts) bool {
-	return s.left > 0 && slices.ContainsFunc(f.Pending.Calls(), toService) && takesAnswers(f.Def, f.Game)
+	return s.lingers(f) ||
+		s.left > 0 && slices.ContainsFunc(f.Pending.Calls(), toService) && takesAnswers(f.Def, f.Game)
 }
 
 // Overrun is for a test that steps a match after its end: that is Closing, but not On.

@@ -3,6 +3,7 @@ package finale
 import (
 	"encoding/binary"
 
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/codec"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -20,12 +21,14 @@ const (
 func (s *State) Reset(closing bool) { *s = State{closing: closing} }
 
 // Append writes nothing unless the finale is On.
-func (s *State) Append(b []byte, _ Slot, _ codec.Layout) []byte {
+func (s *State) Append(b []byte, _ Slot, l codec.Layout) []byte {
 	le := binary.LittleEndian
 	if !s.on {
 		return b
 	}
-	b = le.AppendUint32(append(b, codec.Flags(s.on, s.ordered, s.deserted)), s.left)
+	purchases := behavior.FinalPurchases.In(l.Format)
+	flags := codec.Flags(s.on, s.ordered, s.deserted, purchases && s.hurried, purchases && s.lingering)
+	b = le.AppendUint32(append(b, flags), s.left)
 	b = le.AppendUint32(b, uint32(len(s.scores)))
 	for _, x := range s.scores {
 		b = le.AppendUint32(le.AppendUint32(le.AppendUint32(b, x.Player), x.Team), uint32(x.Points))
@@ -36,7 +39,7 @@ func (s *State) Append(b []byte, _ Slot, _ codec.Layout) []byte {
 
 // Load reads what Append has written. It fails the reader if that is malformed.
 func (s *State) Load(r *codec.Reader, _ Slot, _ codec.Layout) {
-	r.Flags(&s.on, &s.ordered, &s.deserted)
+	r.Flags(&s.on, &s.ordered, &s.deserted, &s.hurried, &s.lingering)
 	s.left = r.Uint32()
 	for n := r.Count(20); n > 0; n-- {
 		s.scores = append(s.scores,

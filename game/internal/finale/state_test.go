@@ -14,6 +14,8 @@ const fields = `
 #             from                 rate deleted
 closing       -      other  =      =    =       =  # see Reset
 deserted      11     other  =      =    =       =
+hurried       12     other  =      =    =       =
+lingering     12     other  =      =    =       =
 left          11     ticks  =      =    =       =  # only a world changes its rate, and the wait is short
 on            11     other  =      =    =       =
 ordered       11     other  =      =    =       =
@@ -25,7 +27,7 @@ scores.Team   11     other  =      =    =       =
 `
 
 func fullState() *State {
-	return &State{closing: true, on: true, ordered: true, deserted: true, left: 9,
+	return &State{closing: true, on: true, ordered: true, deserted: true, left: 9, hurried: true, lingering: true,
 		scores: []PlayerScore{{Player: 2, ID: "a", Name: "Ann", Team: 1, Points: -3}}}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
@@ -33,26 +34,45 @@ func (b Buyers) Within(purchase uint32) Buyers {
 }
 
 // Awaits reports whether a player waits for a recent call.
-func (b Buyers) Awaits(player uint32) bool { return b.awaits(player, math.MaxUint32) }
+func (b Buyers) Awaits(player uint32) bool {
+	return b.awaits(func(buyer uint32) bool { return buyer == player }, math.MaxUint32)
+}
 
-// awaits reports whether a player waits for a recent call whose number is below a limit.
-func (b Buyers) awaits(player, below uint32) bool {
+// Any reports whether anybody does.
+func (b Buyers) Any() bool {
+	return b.awaits(func(buyer uint32) bool { return buyer != 0 }, math.MaxUint32)
+}
+
+// awaits reports whether one of some players waits for a recent call whose number is below a limit.
+func (b Buyers) awaits(counts func(buyer uint32) bool, below uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks
 	w, ok := hosting.Find[game.Awaiter](b.game)
 	if !ok {
 		return false
 	}
 	for call := range b.state.Recent(b.facts, below, b.purchase) {
-		if w.AwaitedBy(call) == player {
+		if counts(w.AwaitedBy(call)) {
 			return true
 		}
 	}
 	return false
 }
 
-// Delays reports whether a call is a stage of a transfer that the node must not start yet. Only earlier calls count, so
-// one that has started is never held back again.
+// Delays reports whether a call is a stage of a transfer that the node must not start yet. Only calls up to its own
+// tick count, so one that has started is never held back again.
 func (b Buyers) Delays(call Call) bool {
-	waits := func(t Traveler) bool { return b.awaits(t.Number, call.Number) }
-	return slices.ContainsFunc(Departing(&call.Call), waits)
+	travelers := Departing(&call.Call)
+	if len(travelers) == 0 {
+		return false
+	}
+	last := call.Number
+	for i := range b.state.calls {
+		if c := &b.state.calls[i]; c.Tick == call.Tick && b.facts.has(behavior.StayingBuyers) {
+			last = max(last, c.Number)
+		}
+	}
+	travels := func(buyer uint32) bool {
+		return slices.ContainsFunc(travelers, func(t Traveler) bool { return t.Number == buyer })
+	}
+	return b.awaits(travels, last+1)
 }

@@ -27,6 +27,8 @@ type Match interface {
 	KeptGrants() []calls.KeptGrant
 	// Unfinished returns the other overdue events that end with the round, or with the match.
 	Unfinished(tick uint32, now game.Time, matchEnds bool) []cause.Notice
+	// AwaitedSaves returns the saves for which events wait. The list must not be changed or kept.
+	AwaitedSaves() []cause.AwaitedSave
 	// KeepsLaterFields reports whether the state has fields of a later version, which must outlast the round.
 	KeepsLaterFields() bool
 	// RolledBackFrom returns the later version that has run the match, or 0.

@@ -18,6 +18,7 @@ const (
 	SlotParting
 	SlotReceipts // the caller may leave it out unless HasReceipts
 	SlotHolds
+	SlotLeaves
 	Slots // their number
 )
 
@@ -41,6 +42,8 @@ func (s *State) Append(b []byte, slot Slot, l codec.Layout) []byte {
 		return s.appendParting(b, partingLayout(l))
 	case SlotReceipts:
 		return s.appendReceipts(b)
+	case SlotLeaves:
+		return s.appendLeaves(b, l)
 	}
 	return s.appendHolds(b)
 }
@@ -54,6 +57,8 @@ func (s *State) Load(r *codec.Reader, slot Slot, l codec.Layout) {
 		s.loadParting(r, partingLayout(l))
 	case SlotReceipts:
 		s.loadReceipts(r)
+	case SlotLeaves:
+		s.loadLeaves(r)
 	default:
 		s.loadHolds(r)
 	}

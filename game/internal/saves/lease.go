@@ -5,6 +5,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/pending"
 )
 
@@ -27,16 +28,19 @@ func (s *State) PartingLeases() (leases []uint64) {
 	return leases
 }
 
-// Parting returns the seat that such a player has had. A loaded state knows only its number and id.
+// Parting returns the seat that such a player has had. A state of an older format has only its number and id.
 func (s *State) Parting(number uint32) (seat game.Player, ok bool) {
-	switch p := findIn(s.parting, number); {
-	case p == nil:
-		return seat, false
-	case p.left != nil:
-		return *p.left, true
-	default:
-		return game.Player{Number: number, ID: p.id}, true
+	if p := findIn(s.parting, number); p != nil {
+		return p.seat(), true
 	}
+	return seat, false
+}
+
+func (p *holder) seat() game.Player {
+	if p.left != nil {
+		return *p.left
+	}
+	return game.Player{Number: p.number, ID: p.id}
 }
 
 // ReturnLeases follows the game's step. The game may write a save when it learns that the player has left, which is a
@@ -52,9 +56,11 @@ func (s *State) ReturnLeases(t *Tick, late, kept []game.Event, stopped bool) (ef
 		leaves := func(e game.Event) bool { return e.Kind == game.EventLeave && e.Player == p.number }
 		waits := slices.ContainsFunc(late, leaves) || slices.ContainsFunc(kept, leaves)
 		switch {
-		case p.lease == 0:
+		case p.lease == 0 && p.leave.since == 0:
 		case waits && !stopped && !t.Causes.Halted() && t.has(behavior.PartingSaves):
 			s.parting = append(s.parting, p)
+		case p.leave.since != 0:
+			t.notify(cause.Notice{Kind: cause.Lost, What: "leave", Data: p.id, Why: cause.SaveYielded.Error()})
 		case t.Head.World:
 			t.queueSave(&p)
 			effects |= pending.Changed | pending.Sync

@@ -6,10 +6,16 @@ import (
 	"github.com/overtime-server/overtime/game/journal"
 )
 
-// AdoptFormat does nothing: saves are kept alike in all formats.
-func (s *State) AdoptFormat(journal.Format) {}
+// AdoptFormat forgets the seats of parting players, which the last format may not have stored.
+func (s *State) AdoptFormat(journal.Format) {
+	for i := range s.parting {
+		if p := &s.parting[i]; p.leave.since == 0 {
+			p.left = nil
+		}
+	}
+}
 
-// ConvertTicks does nothing: no field counts ticks.
+// ConvertTicks does nothing: only a world changes its rate, and none of its saves is awaited.
 func (s *State) ConvertTicks(tick uint32, oldHz, newHz int) {}
 
 // Forget does nothing: the save of a deleted player goes with their seat.

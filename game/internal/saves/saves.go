@@ -28,7 +28,8 @@ type holder struct {
 	hold   hold
 	bot    bool
 	id     string
-	left   *game.Player // as they were when they were removed, if that was in this process
+	left   *game.Player // as they were when they were removed; an older format does not store that
+	leave  waitingLeave
 
 	lease    uint64
 	save     string
@@ -66,6 +67,14 @@ func (t *Tick) Oversized() []string { return t.oversized }
 
 // Dropped returns a player whose yielded save the game has tried to change, or 0.
 func (t *Tick) Dropped() uint32 { return t.dropped }
+
+// left returns who has left in a tick, which may be nil.
+func (t *Tick) left() []holder {
+	if t == nil {
+		return nil
+	}
+	return t.departed
+}
 
 func (t *Tick) has(b behavior.Behavior) bool { return b.In(t.Head.Format) }
 
@@ -129,7 +138,7 @@ func findIn(list []holder, number uint32) *holder {
 
 // presentOrLeaving also finds a player whose game.EventLeave is in this tick.
 func (s *State) presentOrLeaving(t *Tick, number uint32) *holder {
-	return cmp.Or(s.find(number), findIn(t.departed, number), findIn(s.parting, number))
+	return cmp.Or(s.find(number), findIn(t.left(), number), findIn(s.parting, number))
 }
 
 // all yields the seated players, and then the parting ones.
@@ -189,6 +198,9 @@ func (s *State) Save(t *Tick, number uint32, data []byte) {
 				number)
 		}
 		return
+	}
+	if s.find(number) == nil {
+		s.passOn(t, p)
 	}
 	t.queueSave(p)
 }

@@ -13,11 +13,12 @@ import (
 const fields = `
 #                stored holds  format tick player  restore
 #                from                 rate deleted
-parting.bot      -      other  =      =    =       =  # a bot has no lease, and so is never parting
+parting.bot      12     other  =      =    =       =
 parting.hold     11     other  =      =    =       =
 parting.id       6      player =      =    =       =  # until the game has got the leave
 parting.lease    6      other  =      =    =       0
-parting.left     -      player =      =    =       =  # the game has got it with the join
+parting.leave    12     ticks  =      =    =       =  # never in a world
+parting.left     12     player =      =    =       =  # until the game has got the leave
 parting.number   6      other  =      =    =       =
 parting.receipts 6      other  =      =    =       =
 parting.save     6      player =      =    =       =  # the store decides
@@ -26,6 +27,7 @@ seated.bot       -      other  =      =    =       =  # see Seat
 seated.hold      11     other  =      =    =       =
 seated.id        -      player =      =    =       =  # see Seat; the player is removed first
 seated.lease     4      other  =      =    =       =
+seated.leave     -      other  =      =    =       =  # never set
 seated.left      -      other  =      =    =       =  # never set
 seated.number    -      other  =      =    =       =  # see Seat
 seated.receipts  6      other  =      =    =       =
@@ -35,8 +37,10 @@ seated.stored    -      other  =      =    =       =  # a cache
 
 func fullState() *State {
 	return &State{
-		seated:  []holder{{number: 2, id: "b", hold: renewed, lease: 8, save: "t", receipts: "87654321"}},
-		parting: []holder{{number: 1, id: "a", hold: yielded, lease: 7, save: "s", receipts: "12345678"}},
+		seated: []holder{{number: 2, id: "b", hold: renewed, lease: 8, save: "t", receipts: "87654321"}},
+		parting: []holder{{number: 1, id: "a", hold: yielded, lease: 7, save: "s", receipts: "12345678",
+			bot: true, leave: waitingLeave{since: 90, awaits: 1},
+			left: &game.Player{Number: 1, ID: "a", Name: "Ann", Team: 2, Claims: "{}", Bot: true, Online: true}}},
 	}
 }
 

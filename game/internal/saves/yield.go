@@ -40,6 +40,7 @@ func (s *State) ChangeHold(t *Tick, e *journal.Event) error {
 // HandRenewals tells the next Step which saves are yielded, and returns its game.EventSaves. Those have no cause.ID, so
 // that no record can skip one, and leave the game with an outdated copy. others are the Step's other events.
 func (s *State) HandRenewals(t *Tick, others []game.Event) (events []game.Event) {
+	s.lendToLeaves(t, others)
 	t.Causes.Yielded = t.Causes.Yielded[:0]
 	for _, list := range [...][]holder{s.seated, s.parting, t.departed} {
 		for i := range list {
@@ -83,6 +84,16 @@ func (s *State) PartingWith(lease uint64) (numbers []uint32) {
 		}
 	}
 	return numbers
+}
+
+// PartingWithout returns the parting player who has yielded the save of a lease, or 0.
+func (s *State) PartingWithout(lease uint64) uint32 {
+	for i := range s.parting {
+		if p := &s.parting[i]; p.lease == lease && p.hold == yielded {
+			return p.number
+		}
+	}
+	return 0
 }
 
 // Holds returns the leases of the saves that are yielded, and those of some players.

@@ -3,6 +3,7 @@ package host
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
@@ -90,6 +91,20 @@ func (h *Host) AwaitStored(match string) {
 	if m := h.Get(match); m != nil {
 		m.keeper.Await()
 	}
+}
+
+// Returning reports whether a match that runs nowhere may be about to continue from this node's disk, as after a
+// restart. One that sleeps is not. It waits until the disk has been read, or ctx ends.
+func (h *Host) Returning(ctx context.Context, match string) bool {
+	runs := func() bool {
+		rec, known := h.cfg.Router.Record(match)
+		return h.Get(match) != nil || known && rec.Live() && rec.Owner != h.cfg.Peers.ID()
+	}
+	if runs() || h.cfg.Results.Has(match) {
+		return false
+	}
+	asleep, err := h.disk.Find(ctx, match)
+	return !asleep && !errors.Is(err, vocab.ErrNotFound) && !runs()
 }
 
 // Revives is Keeper.Revives.

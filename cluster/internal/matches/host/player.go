@@ -212,7 +212,8 @@ func (h *Host) seatsAwake(player string, ids []string) (list []Seat) {
 		}
 	}
 	for _, m := range h.Seated(player) {
-		if slices.ContainsFunc(ids, m.Info().Seated) {
+		i := m.Info()
+		if slices.ContainsFunc(ids, func(id string) bool { return i.Seated(id) && !slices.Contains(i.Dismissed, id) }) {
 			add(m, m.Open())
 		}
 	}

@@ -46,9 +46,10 @@ func (d *Dispatcher) Start(all func() []*host.Match) {
 
 // delivery is the last one of a running match.
 type delivery struct {
-	tick    uint32
-	at      time.Time // zero if it failed
-	running bool
+	tick      uint32
+	at        time.Time // zero if it failed
+	running   bool
+	concluded bool // see loop.Info.Concluded
 
 	// After a failure:
 	pause time.Duration
@@ -65,9 +66,15 @@ func (x delivery) failed(down bool) delivery {
 
 func (x delivery) pauses(down bool) bool { return time.Now().Before(x.retry) && (down || !x.down) }
 
-func roundsDue(i *loop.Info, _ delivery) bool { return len(i.Pending.Rounds) > 0 }
+// roundsDue is also true for the ratings of a whole match, which do not wait for its buyers.
+func roundsDue(i *loop.Info, last delivery) bool {
+	return len(i.Pending.Rounds) > 0 || i.Concluded && i.Lingering && !last.concluded
+}
 
 func (d *Dispatcher) savesDue(i *loop.Info, last delivery) bool {
+	if len(i.Pending.Saves) == 0 {
+		return false
+	}
 	return len(i.Pending.Rounds) == 0 && (time.Since(last.at) > saveEvery && !d.cfg.Store.Down() ||
 		slices.ContainsFunc(i.Pending.Saves, func(x loop.Save) bool { return !slices.Contains(i.Playing, x.ID) }))
 }
@@ -89,15 +96,15 @@ func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*lo
 		case <-time.After(collectEvery):
 		}
 		mu.Lock()
-		maps.DeleteFunc(last, func(_ *host.Match, x delivery) bool {
-			return !x.running && time.Since(x.at) > saveEvery && time.Since(x.retry) > saveEvery
+		maps.DeleteFunc(last, func(m *host.Match, x delivery) bool {
+			rated := x.concluded && m.Info().Outcome == 0
+			return !rated && !x.running && time.Since(x.at) > saveEvery && time.Since(x.retry) > saveEvery
 		})
 		before := maps.Clone(last)
 		mu.Unlock()
 		for _, m := range all() {
 			i, x := m.Info(), before[m]
-			if i.Pending.Empty() || i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) ||
-				x.pauses(d.cfg.Store.Down()) {
+			if i.Outcome != 0 || x.running || i.Tick == x.tick || !due(i, x) || x.pauses(d.cfg.Store.Down()) {
 				continue
 			}
 			world := m.Config().World
@@ -118,7 +125,7 @@ func (d *Dispatcher) collect(all func() []*host.Match, writers int, due func(*lo
 				if d.cfg.Store.Deliver(ctx, m, i) != nil {
 					x = x.failed(d.cfg.Store.Down())
 				} else if m.Stored(i.Tick) == nil {
-					x = delivery{tick: i.Tick, at: time.Now()}
+					x = delivery{tick: i.Tick, at: time.Now(), concluded: i.Concluded}
 				}
 				<-slots
 			})

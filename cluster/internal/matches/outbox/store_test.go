@@ -4,6 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 func TestFailedDeliveryBacksOffUntilTheStoreReturns(t *testing.T) {
@@ -21,4 +23,11 @@ func TestFailedDeliveryBacksOffUntilTheStoreReturns(t *testing.T) {
 			t.Errorf("%d attempts in a minute, then %+v", attempts, x)
 		}
 	})
+}
+
+func TestRatingsOfAMatchThatLingersAreDueOnce(t *testing.T) {
+	i := &loop.Info{Concluded: true, Lingering: true}
+	if !roundsDue(i, delivery{}) || roundsDue(i, delivery{concluded: true}) {
+		t.Error("they wait for the buyers, or are repeated")
+	}
 }

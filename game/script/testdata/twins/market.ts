@@ -10,14 +10,15 @@ type Market = Of<typeof Market>;
 
 const Gift = struct('Gift', { from: string, to: string });
 
-export const Apple = grant('apple', Gift, { refund: true });
+export const Apple = grant('apple', Gift);
 
 // The apple leaves the basket in the tick in which it is sent.
 const give = command(string, (m: Market, t, player, to) => {
   const basket = m.baskets.get(player)!;
   if (basket.apples === 0) return refuse('you have no apple');
   basket.apples--;
-  Apple.send(t, to, { from: t.player(player)!.id, to });
+  const from = t.player(player)!.id;
+  Apple.sendFrom(t, from, to, { from, to });
 });
 
 // Runs in whichever match the player is, or enters next.

@@ -101,8 +101,9 @@ func cheatedIn(c loop.Conduct, banned func(player string) bool) func(loop.Player
 
 // presence says what an entry of a lineup means to the lobby. hold is the match's seat hold.
 func presence(i *loop.Info, e game.Entry, x loop.PlayerConduct, stranded bool, hold time.Duration) lobby.Presence {
+	finished := i.Outcome == loop.OverFinished || i.Lingering
 	switch {
-	case i.Outcome == loop.OverFinished && e.Replacement && e.Status == game.StatusExpected && !x.Blamed:
+	case finished && e.Replacement && e.Status == game.StatusExpected && !x.Blamed:
 		return lobby.Stranded // it has ended while they were on their way
 	case i.Outcome != 0 && i.Outcome != loop.OverFinished && i.Outcome != loop.OverEmpty:
 		return lobby.Done // the server has moved or ended the match
@@ -118,7 +119,7 @@ func presence(i *loop.Info, e game.Entry, x loop.PlayerConduct, stranded bool, h
 		return lobby.Playing
 	case e.Status == game.StatusAbsent:
 		return lobby.Unknown // nobody has come, so this node or the lobby may have been out of everybody's reach
-	case i.Outcome != 0:
+	case i.Outcome != 0, i.Lingering:
 	case e.Status == game.StatusExpected:
 		return lobby.Awaited
 	case e.Status == game.StatusAway && e.Early && !e.Finished && len(i.Playing) > 0 && hold <= loop.CasualSeatHold:

@@ -62,6 +62,9 @@ func (s *Service) Admit(ctx context.Context, m *netcode.Match, a *loop.Attach) e
 	err := s.enter(ctx, func(ctx context.Context) error {
 		i, id := m.Info(), a.Who.ID
 		how := entry{visit: s.visit(i, id)}
+		if slices.Contains(i.Leaving, id) {
+			return s.finishLeave(ctx, m, i, id, how, ask)
+		}
 		if i.Seated(id) {
 			if err := s.replaceStaleSeat(ctx, i, a); err != nil {
 				return err
@@ -111,6 +114,20 @@ func (s *Service) returnToSeat(ctx context.Context, m *netcode.Match, i *loop.In
 		return nil
 	}
 	return s.flushSave(ctx, id, s.saveName(i), absent, ask()) // the seat may have a save that is deferred
+}
+
+// finishLeave gives a player's save back to their leave, if that waits for it. They get a new seat only after it.
+func (s *Service) finishLeave(ctx context.Context, m *netcode.Match, i *loop.Info, id string, how entry,
+	ask func() survey) error {
+	k := slices.IndexFunc(i.Awaited, func(x loop.AwaitedSave) bool { return x.ID == id })
+	if k < 0 {
+		return errSaveInUse
+	}
+	how.yielded = i.Awaited[k].Lease
+	if ended, err := s.hasEnded(ctx, i, id, how.yielded); ended || err != nil { // renewSeats forfeits it
+		return cmp.Or(err, errSaveInUse)
+	}
+	return cmp.Or(s.renew(ctx, m, id, how, ask()), errSaveInUse)
 }
 
 func (s *Service) visit(i *loop.Info, id string) store.Visit {
@@ -229,6 +246,7 @@ type entry struct {
 	yielded uint64 // the lease that their seat in the match has given up, or 0 if they need a new seat
 	unasked bool   // the player has not entered, so no match that they may be playing loses the save
 	online  bool   // with unasked: they are connected to this match
+	overdue bool   // the player has not entered, but events have waited so long that it is as if they had
 }
 
 // maxAttempts bounds how often an entry starts over, because another one has overtaken it or a seat has not let go.
@@ -268,7 +286,7 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 	x.Round = how.visit.Round
 	x.Time = how.visit.Time
 	x.Seen = seen
-	x.Transferred = x.Transferred || how.unasked
+	x.Transferred = x.Transferred || how.unasked || how.overdue
 	if names.IsWorld(i.ID) {
 		take = s.db.Store.Hold
 	}

@@ -86,6 +86,7 @@ func (s *Service) evictHolders(ctx context.Context, to *netcode.Match, player st
 	asked survey) (seen store.Holding, err error) {
 	world := to.Config().World
 	in := flushRequest{Player: player, Game: s.saveName(to.Info()), Revoke: true, nodes: asked.nodes, awake: true}
+	in.Unasked = how.unasked || how.overdue
 	if err := s.restore(ctx, player, in.Game, asked); err != nil {
 		return seen, err
 	}

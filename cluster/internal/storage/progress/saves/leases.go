@@ -48,6 +48,8 @@ type flushRequest struct {
 	Evict  bool   `json:"evict,omitempty"`  // see reclaim
 	Revoke bool   `json:"revoke,omitempty"` // no further seat gets the lease, and the response has a Grip
 
+	Unasked bool `json:"unasked,omitempty"` // nobody has entered, so it fails while the match is host.Host.Returning
+
 	nodes  []string // that are asked, besides the match's owner; see survey.nodes
 	awake  bool     // the presence in a match that sleeps is not needed, which saves a query
 	recent bool     // a lease of the save has just been offered
@@ -171,6 +173,9 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (flushRespons
 	if in.recent && (before.Match == "" || !before.Live()) { // the match may have begun or woken since the survey
 		in.nodes = nil
 	}
+	if in.Unasked && before.Match == "" { // no survey finds a match that is still on a disk
+		in.nodes = nil
+	}
 	p := s.cfg.Peers
 	nodes := slices.DeleteFunc(append(p.Others(), p.ID()), func(node string) bool {
 		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
@@ -198,8 +203,10 @@ func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (f
 	out := flushResponse{Node: s.cfg.Peers.ID(), Presence: absent}
 	lasting := database.Urgently(s.cfg.Peers.Life()) // the call's deadline is too short for a distant database
 
-	if m := s.host.Get(in.Match); m != nil && m.Config().World { // reclaim has found it over, and Ended is at work
+	if in.Unasked && s.host.Returning(ctx, in.Match) { // its player may be buying something there
 		out.Failed = true
+	} else if m := s.host.Get(in.Match); m != nil && m.Config().World {
+		out.Failed = true // reclaim has found it over, and Ended is at work
 	} else if m != nil {
 		var revoking error
 		if in.Revoke {

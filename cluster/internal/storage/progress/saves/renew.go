@@ -15,7 +15,8 @@ import (
 	"github.com/overtime-server/overtime/netcode"
 )
 
-// A seat that has yielded its save gets the current one when its player returns, or when no other seat has it.
+// A seat that has yielded its save gets the current one when its player returns, or when no other seat has it. If
+// events have waited for it for loop.SaveWait, it takes the save as an entry does.
 
 const (
 	renewEvery = time.Second // a node looks for saves that have become free
@@ -66,25 +67,39 @@ func (s *Service) renewUnasked(ctx context.Context, m *netcode.Match, player str
 	ctx, cancel := context.WithTimeout(ctx, database.Timeout)
 	defer cancel()
 	found := s.survey(ctx, player)
-	keeps := func(x surveyedSeat) bool { return !how.online || !x.Idle }
+	keeps := func(x surveyedSeat) bool { return !how.overdue && (!how.online || !x.Idle) }
 	name := s.saveName(m.Info())
 	if found.skipped || slices.ContainsFunc(found.seatsOutside(m.ID(), name), keeps) {
 		return
 	}
 	ended, err := s.hasEnded(ctx, m.Info(), player, how.yielded) // the seat of a deleted player is known by its lease
-	if err == nil && !ended {
-		how.unasked = true
-		_ = s.renew(ctx, m, player, how, found) // renewSeats tries again
+	switch {                                                     // after an error, renewSeats tries again
+	case err != nil:
+	case !ended:
+		how.unasked = !how.overdue
+		_ = s.renew(ctx, m, player, how, found)
+	case awaited(m.Info(), how.yielded) >= 0:
+		_ = m.Forfeit(how.yielded)
 	}
 }
 
-// renewSeats is renewIfFree for all seats of this node.
+// awaited returns the index of a lease in Info.Awaited, or -1.
+func awaited(i *loop.Info, lease uint64) int {
+	return slices.IndexFunc(i.Awaited, func(x loop.AwaitedSave) bool { return x.Lease == lease })
+}
+
+// renewSeats is renewIfFree for all seats of this node, and for the saves that events wait for.
 func (s *Service) renewSeats(ctx context.Context) {
 	var work []func()
 	for _, m := range s.host.All() {
 		i := m.Info()
 		for _, lease := range i.Yielded {
-			if k := slices.Index(i.Leases, lease); k >= 0 {
+			k, w := slices.Index(i.Leases, lease), awaited(i, lease)
+			if w >= 0 && (k < 0 || i.Awaited[w].Overdue) && i.Outcome == 0 {
+				x := i.Awaited[w]
+				how := entry{yielded: lease, overdue: x.Overdue}
+				work = append(work, func() { s.renewUnasked(ctx, m.Match, x.ID, how) })
+			} else if k >= 0 {
 				work = append(work, func() { s.renewIfFree(ctx, m.Match, i.Present[k], i.Roster[k].Online) })
 			}
 		}

@@ -33,13 +33,13 @@ func (w tables) leavePaused(game string) *tab {
 }
 
 func TestSimLeaverEntersAPausedMatchAgain(t *testing.T) {
-	for _, format := range []journal.Format{journal.Previous, 0} {
+	for format, want := range map[journal.Format]int32{journal.Format11: 70, 0: 69} { // the leave costs a coin
 		atTables(t, format, oneAndThree, func(w tables) {
 			bob := w.leavePaused("live")
 			again := w.open("ga", "live", "north")
 			w.pause(bob, false)
 			again.send("spend 20")
-			w.want(70, 110)
+			w.want(want, 110)
 		})
 	}
 }

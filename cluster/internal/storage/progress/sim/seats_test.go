@@ -387,7 +387,7 @@ func TestSimSleepingMatchYieldsWithoutWaking(t *testing.T) {
 		other       string
 		stays       bool
 		want, later int32
-	}{{"live", true, 80, 69}, {"town", true, 80, 69}, {"live", false, 1080, 1070}} {
+	}{{"live", true, 1079, 1069}, {"town", true, 1079, 1069}, {"live", false, 1080, 1070}} {
 		atTables(t, 0, oneAndThree, func(w tables) {
 			first, bob := w.open("ga", "mail", "north"), w.open("gb", "mail", "north")
 			first.send("invest 120")
@@ -401,10 +401,13 @@ func TestSimSleepingMatchYieldsWithoutWaking(t *testing.T) {
 			if !c.stays {
 				w.finish(second)
 			}
-			w.Endure(2 * time.Minute)
+			if w.Endure(90 * time.Second); c.stays && !w.seated(second) {
+				w.Fail("the save is taken back at once")
+			}
+			w.Endure(100 * time.Second)
 			w.want(c.want, 1100)
-			if w.Log.Has("in use in another match") != c.stays {
-				w.Fail("a dropped change must be reported, and no other")
+			if w.Log.Has("in use in another match") || w.seated(second) {
+				w.Fail("a timer that waits is reported, or has not taken the save back")
 			}
 			w.awaitSleepExcept(second.match)
 			w.open("ga", "mail", "north").send("give 10")

@@ -6,8 +6,8 @@ import type { Type } from './types.ts';
 /** What becomes of a grant. */
 export interface GrantOptions {
   /**
-   * Has a refused grant go to its sender instead, unless the game has a {@link grantOutcome} for it. Set it if the
-   * value comes out of the sender's save, and not for a reward, which they could then give to themselves.
+   * Has `send` name the command's player as the one who pays, as `sendFrom` does. Without it, `send` gives a reward,
+   * which is not refunded. `sendFrom` ignores it.
    */
   readonly refund?: boolean;
 }
@@ -20,10 +20,11 @@ export interface Grant<T> extends GrantOptions {
   readonly type: Type<T>;
   /**
    * Gives a value to the player with the id `to`, and returns at once. `from` is the id of the player who pays for it,
-   * or `''` for a reward. Take the value out of their save in the same tick. In prediction, it does nothing.
+   * or `''` for a reward. Take the value out of their save in the same tick. A refused grant goes back to them,
+   * unless the game has a {@link grantOutcome} for it. In prediction, it does nothing.
    */
   sendFrom(t: Tick, from: string, to: string, value: T): void;
-  /** Is `sendFrom` for the player whose command is running. Elsewhere the grant has no sender, and so no refund. */
+  /** Is `sendFrom` for the player whose command is running, who gets a refund only with `refund`. */
   send(t: Tick, to: string, value: T): void;
 }
 

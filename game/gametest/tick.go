@@ -6,6 +6,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/rope"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -75,9 +76,7 @@ func (s *Sim) runTick() {
 	s.stepping, s.intermission = false, false
 	s.Kicked = s.Kicked[:0]
 	s.showPlayers()
-	for _, w := range s.writes {
-		s.keep(w)
-	}
+	s.keepWrites()
 	s.show()
 	s.noteSenderless()
 	s.Collect()
@@ -101,6 +100,12 @@ type write struct {
 	player uint32
 	data   []byte
 	later  bool // it is still marked as a later version's
+}
+
+func (s *Sim) keepWrites() {
+	for _, w := range s.writes {
+		s.keep(w)
+	}
 }
 
 func (s *Sim) keep(w write) {
@@ -220,6 +225,19 @@ func (l logic) Step(t *game.Tick) {
 			s.yieldedFault = new(n)
 		}
 	}
+}
+
+// Migrate implements game.Migrator. The Sim notes what a migration does, as it does for a tick.
+func (l logic) Migrate(t *game.Tick, change game.Migration) {
+	s := l.sim
+	m, ok := hosting.Find[game.Migrator](s.Match)
+	if !ok {
+		return
+	}
+	t.Host, s.stepping = s, true
+	m.Migrate(t, change)
+	s.stepping = false
+	s.keepWrites()
 }
 
 // Rows implements game.Match.

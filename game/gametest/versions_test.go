@@ -61,6 +61,45 @@ func TestCheckVersions(t *testing.T) {
 	}
 }
 
+func TestMigrationWritesSavesToTheSim(t *testing.T) {
+	var seen []string
+	rules := structs.Rules[vault[int]]{
+		Def:  game.Def{Version: 1, Saves: true},
+		Step: func(_ *vault[int], t *structs.Tick) { seen = append(seen, string(t.Tick.Saved(1))) },
+	}
+	old, err := gametest.New(ruled(rules), game.Setup{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	old.Join(game.Player{ID: "ada"})
+	old.Step()
+	saved := gametest.Saved{Version: 1, Setup: old.Setup, Tick: old.Tick, Players: old.Players,
+		State: old.Match.Save(nil)}
+
+	rules.Def.Version, rules.Def.Loads = 2, []uint32{1}
+	rules.Handlers = append(rules.Handlers, structs.Migration(2, func(_ *vault[int], t *structs.Tick, _ game.Migration) {
+		t.Tick.Save(1, []byte("7"))
+	}))
+	seen = nil
+	if err := gametest.Rehearse(ruled(rules), saved, 1); err != nil || len(seen) == 0 || seen[0] != "7" {
+		t.Errorf("the tick after the migration has the saves %q; %v", seen, err)
+	}
+}
+
+func TestMigrationMustNotKick(t *testing.T) {
+	saved, err := gametest.Snapshot(vaultGame[int](1, nil), gametest.Options{Ticks: 50})
+	if err != nil {
+		t.Fatal(err)
+	}
+	kicking := structs.Migration(2, func(_ *vault[int], t *structs.Tick, _ game.Migration) {
+		t.Kick(t.Players[0].Number, "")
+	})
+	err = gametest.Rehearse(vaultGame(2, []uint32{1}, kicking), saved, 1)
+	if err == nil || !strings.Contains(err.Error(), "must not end the round or kick") {
+		t.Errorf("Rehearse returns %v", err)
+	}
+}
+
 // Each error for a missing state says what to do, and doing that helps.
 func TestAdviceForAMissingState(t *testing.T) {
 	dir, o := t.TempDir(), gametest.Options{Runs: 1, Ticks: 20}

@@ -41,7 +41,10 @@ func (p *planner) mayAwaitWithin(s *seatOf, buyers pending.Buyers) bool {
 // hasCommand reports whether the record has a command of a player, or its tick runs one that has waited.
 func (p *planner) hasCommand(s *seatOf) bool {
 	known := p.core.find(s.number)
-	return known != nil && (known.command != s.command || p.hasPostponed(s))
+	if known == nil { // they join in this record
+		return s.command != 0
+	}
+	return known.command != s.command || p.hasPostponed(s)
 }
 
 // giveUpSeat takes the link of a player who leaves, and their seat unless they wait for a call, or their last

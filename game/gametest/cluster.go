@@ -101,13 +101,16 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 
 // Enter adds a player and their save to the match that [Cluster.Match] returns for the destination, unless they have a
 // seat there. It returns the match and the player's number. It returns an error if p.ID is empty, Match fails, the
-// game's door refuses the player, or another match does not let them go. Like [Sim.Join], it ignores the number of
-// seats.
+// match has kicked the player, its door refuses them, or another match does not let them go. Like [Sim.Join], it
+// ignores the number of seats.
 //
 // As on a server, only one seat at a time can change a save. The player first leaves another match that has it, in a
 // tick of its own. If they are in the lineup of that match's running round, Enter fails instead. A seat in a turn-based
 // match stays without the save, until they enter that match again, no other seat has it, or an event has waited for it
 // for a minute.
+//
+// If the player waits for a service in the other match, a server refuses them until that is over. Enter runs that match
+// instead, until the call has its answer or times out.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
 	if p.ID == "" {
 		return nil, 0, errors.New("a player of a Cluster needs an ID")
@@ -118,6 +121,9 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 	}
 	number := s.numberOf(p.ID)
 	if number == 0 {
+		if s.harness.Bans(p.ID) {
+			return nil, 0, errors.New("the player was removed from the match")
+		}
 		if err := c.finishLeave(s, p); err != nil {
 			return nil, 0, err
 		}

@@ -18,6 +18,8 @@ func (m *stall) Step(t *game.Tick) {
 			_ = t.Call(game.Call{Service: "shop"})
 		case "go":
 			_ = t.Transfer(game.Transfer{Kind: "door", To: game.Destination{Name: "away"}, Players: []uint32{1}})
+		case "cheat":
+			t.Kick(e.Player, "cheating")
 		case "retry":
 			m.retry = true
 		}
@@ -32,13 +34,52 @@ func (*stall) Rows(*game.Rows)            {}
 func (*stall) Save(b []byte) []byte       { return b }
 func (*stall) Load([]byte) error          { return nil }
 
-func TestClusterKeepsAWaitingBuyer(t *testing.T) {
-	def := game.Def{
+func stallGame() game.Def {
+	return game.Def{
 		Name: "stall", Version: 1, Saves: true, Worlds: true, Services: []string{"shop"}, Arrivals: []string{"door"},
 		Kinds: []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		Named: func(string) ([]byte, error) { return nil, nil },
 		New:   func(game.Setup) (game.Match, error) { return new(stall), nil },
 	}
+}
+
+func TestNewcomerKeepsTheirSeatForAPurchase(t *testing.T) {
+	sim, err := gametest.New(stallGame(), game.Setup{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ada := sim.Join(game.Player{ID: "ada"})
+	sim.Command(ada, []byte("buy"))
+	sim.Leave(ada)
+	sim.Run(3)
+	if sim.Player(ada) == nil || len(sim.Calls) != 1 {
+		t.Fatalf("before the answer: players %v, calls %v", sim.Players, sim.Calls)
+	}
+	sim.Answer(0, nil, nil)
+	sim.Run(2)
+	if sim.Player(ada) != nil {
+		t.Error("the seat outlasts the answer")
+	}
+}
+
+func TestClusterKeepsAKickedPlayerOut(t *testing.T) {
+	c, ada := gametest.NewCluster(stallGame()), game.Player{ID: "ada"}
+	home, number, err := c.Enter(game.Destination{Name: "home"}, ada)
+	if err != nil {
+		t.Fatal(err)
+	}
+	home.Command(number, []byte("cheat"))
+	c.Run(2)
+	if _, _, err := c.Enter(game.Destination{Name: "home"}, ada); err == nil {
+		t.Error("ada is back")
+	}
+	if _, _, err := c.Enter(game.Destination{Name: "away"}, ada); err != nil {
+		t.Errorf("another match: %v", err)
+	}
+}
+
+func TestClusterKeepsAWaitingBuyer(t *testing.T) {
+	def := stallGame()
 	for script, want := range map[string]string{
 		"buy leave": "home", "buy leave wait": "", "buy leave step home wait": "home", "buy away": "away",
 		"buy go": "home", "buy go wait": "away", "go step buy": "away", "retry away": "home",

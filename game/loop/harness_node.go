@@ -223,6 +223,9 @@ func (h *Harness) TakeEmitted() []Emitted {
 // FreeSeats returns how many seats are free, as planned. It is negative if too many players have joined.
 func (h *Harness) FreeSeats() int { return h.plan.freeSeats() }
 
+// Bans reports whether the match keeps the player with an id out, because it has kicked them.
+func (h *Harness) Bans(id string) bool { return slices.Contains(h.core.later.banned, id) }
+
 // Refusal returns why the match does not accept a transfer, or nil. reserved has the ids of those who are on their way
 // to it. It follows SetTime.
 func (h *Harness) Refusal(x *Transfer, reserved []string) error {

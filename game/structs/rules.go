@@ -190,6 +190,9 @@ type world[S any] struct {
 
 // State returns a pointer to the state of m, or nil if m is not a match of a game built by Rules[S]. It is meant for
 // tests, which pass it the Match field of a gametest.Sim.
+//
+// The pointer is valid for the whole round. Pointers, maps and slices that a test has taken from the state are valid
+// only until a tick is undone, as for a refusal that has changed something: read them again after each Step.
 func State[S any](m game.Match) *S {
 	if own := matchOf(m); own != nil {
 		s, _ := own.typed.(*S)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
 	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
+	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
@@ -27,10 +28,16 @@ type feature struct {
 }
 
 // features lists those that are declared. It leaves out Def.Worlds, which cannot be off, and what
-// only adjusts a listed feature, such as Def.OpenReplays.
-func (c *Config) features(queues matchmaker.Rules, hasBoards bool) []feature {
+// only adjusts a listed feature, such as Def.OpenReplays. players is nil if its file cannot be read.
+func (c *Config) features(queues matchmaker.Rules, players *playerapi.Settings) []feature {
 	const none, unrecorded = "has no effect", "records no match"
+	hasBoards, hasSignIn := len(c.Boards) > 0, len(c.SignIn) > 0
+	if players != nil {
+		hasBoards, hasSignIn = len(players.Boards) > 0, len(players.Providers) > 0
+	}
 	list := []feature{
+		{declared: hasSignIn, name: `Config.SignIn or "sign_in" in --players`, effect: "may change an account's id",
+			store: true},
 		{declared: c.OnResult != nil, name: "Config.OnResult", effect: "is never called", store: true},
 		{declared: c.OnDelete != nil, name: "Config.OnDelete", effect: "is never called", store: true},
 		{declared: hasBoards, name: `Config.Boards or "boards" in --players`, effect: none, store: true},
@@ -130,7 +137,7 @@ func (c *Config) featuresOff(features []feature) (lines []string) {
 
 // features returns those of this node as it is now.
 func (n *Node) features() []feature {
-	return n.cfg.features(n.queues.Load().Rules, len(n.playerSettings.Load().Boards) > 0)
+	return n.cfg.features(n.queues.Load().Rules, n.playerSettings.Load())
 }
 
 func (n *Node) featuresOff() []string { return n.cfg.featuresOff(n.features()) }
@@ -158,13 +165,14 @@ func (c *Config) readFeatures() (features []feature, unread []string) {
 			unread = append(unread, fmt.Sprintf("the features in --queues are not checked: %v", err))
 		}
 	}
-	hasBoards := len(c.Boards) > 0
-	if settings, err := c.readPlayers(new(signin.KeyCache)); err == nil {
-		hasBoards = len(settings.Boards) > 0
-	} else if store.Choose(c.Store, c.Data, c.Gossip != "") == "" {
+	players, err := c.readPlayers(new(signin.KeyCache))
+	if err == nil {
+		return c.features(queues, players), unread
+	}
+	if store.Choose(c.Store, c.Data, c.Gossip != "") == "" {
 		unread = append(unread, fmt.Sprintf("the features in --players are not checked: %v", err))
 	}
-	return c.features(queues, hasBoards), unread
+	return c.features(queues, nil), unread
 }
 
 // wantsData is inside.WantsData.

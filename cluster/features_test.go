@@ -52,7 +52,7 @@ func TestDeclaredFeaturesNeedTheirStorage(t *testing.T) {
 		t.Fatal(err)
 	}
 	needStore := []string{"Def.Saves", "Def.Grants", "Config.OnResult", "Config.OnDelete", "Config.Boards",
-		"--guest-expiry", `"rating" of queue duel`}
+		"--guest-expiry", `"rating" of queue duel`, "Config.SignIn"}
 	needData := []string{"Def.Replays", `"replay" of queue *`}
 	both := slices.Concat(needStore, needData)
 	for name, step := range map[string]struct {
@@ -72,6 +72,9 @@ func TestDeclaredFeaturesNeedTheirStorage(t *testing.T) {
 			Data: step.data, Store: step.store, Gossip: step.gossip, SecretFile: secret,
 			ConfirmFormat: int(journal.Previous), // nothing waits for a confirmation
 			GuestExpiry:   48 * time.Hour, Boards: map[string]cluster.Board{"laps": {}},
+			SignIn: map[string]cluster.SignIn{"own": func(context.Context, string) (cluster.Account, error) {
+				return cluster.Account{Subject: "ada"}, nil
+			}},
 			OnResult: func(cluster.Result, *cluster.Writes) {},
 			OnDelete: func(context.Context, *cluster.Node, []string) error { return nil },
 		}

@@ -69,7 +69,7 @@ before(async () => {
     const flags = [
       ...Object.entries(node.ports).flatMap(([flag, port]) => [`--${flag}`, `127.0.0.1:${port}`]),
       '--join', nodes.map(({ ports }) => `127.0.0.1:${ports.gossip}`).join(), '--secret-file', 'env:KEYS',
-      '--bots', '0', '--log-level', 'warn',
+      '--bots', '0', '--log-level', 'warn', '--store', 'off',
       '--public-url', `wss://node${i}.example.com`, '--origins', ORIGINS, ...recipe('sh').trim().split(' '),
     ];
     node.child = spawn(path.join(game, 'mygame'), flags, { cwd: home, env, stdio: ['ignore', 'ignore', 'inherit'] });

@@ -69,7 +69,7 @@ func (s *Store) Name(ctx context.Context, player string) (name string, err error
 	return name, err
 }
 
-// Introduce makes a player known, unless they have been deleted.
+// Introduce makes a player known, unless they have been deleted. That does not count as a seat.
 func (s *Store) Introduce(ctx context.Context, player string) error {
 	var settled bool
 	err := s.view(ctx, func(c *conn) {
@@ -79,7 +79,11 @@ func (s *Store) Introduce(ctx context.Context, player string) error {
 	if err != nil || settled {
 		return err
 	}
-	return s.SetName(ctx, player, "")
+	if s.Schema() < oneIDSchema {
+		return s.SetName(ctx, player, "")
+	}
+	_, err = s.Settle(ctx, player, "", false)
+	return err
 }
 
 // SetName stores a player's name.

@@ -56,6 +56,8 @@ type playerRow struct {
 	seatless         int
 }
 
+func (row playerRow) seated() bool { return row.exists && row.seatless == 0 }
+
 func (c *conn) playerRow(id string) (row playerRow) {
 	row.exists = id != "" && c.row(`SELECT known_as, moved_to, seatless FROM overtime_players WHERE id = $1`, []any{id},
 		&row.knownAs, &row.movedTo, &row.seatless)
@@ -63,19 +65,19 @@ func (c *conn) playerRow(id string) (row playerRow) {
 }
 
 // adoption decides a sign-in. An account that has never had a seat adopts the guest. It takes their id if it has none
-// yet, or if the guest has had a seat.
+// yet, or if the guest has had a seat, a score or a save.
 func (c *conn) adoption(in SignIn, guest, account playerRow) Adoption {
-	a := Adoption{ID: account.knownAs, Seated: in.Seated || account.exists && account.seatless == 0}
+	a := Adoption{ID: account.knownAs, Seated: in.Seated || account.seated()}
 	switch {
 	case guest.movedTo != "":
 		a.Moved = guest.movedTo == in.Account
 	case in.Guest != "" && !a.Seated && !c.hasProgress(in.Account):
-		a.Moved, a.Seated = true, guest.exists
-		if a.ID == "" || guest.exists {
+		a.Moved, a.Seated = true, guest.seated() || guest.exists && c.hasProgress(in.Guest)
+		if a.ID == "" || a.Seated {
 			a.ID = in.Guest
 		}
 	}
-	if a.ID == "" && !account.exists {
+	if a.ID == "" && !account.seated() {
 		a.ID = in.Account
 	}
 	return a

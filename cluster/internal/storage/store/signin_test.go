@@ -26,8 +26,12 @@ func TestAnAccountAdoptsGuestsUntilItHasHadASeat(t *testing.T) {
 			_, err := s.Settle(ctx, guest, "", true)
 			check(t, err)
 		}
+		for _, player := range []string{"u", "introduced", "seated"} {
+			check(t, s.Introduce(ctx, player))
+		}
 		signIn("", Adoption{ID: "u"})
 		signIn("new", Adoption{ID: "u", Moved: true})
+		signIn("introduced", Adoption{ID: "u", Moved: true})
 		signIn("seated", Adoption{ID: "seated", Seated: true, Moved: true})
 		signIn("seated", Adoption{ID: "seated", Seated: true, Moved: true})
 		signIn("late", Adoption{ID: "seated", Seated: true})

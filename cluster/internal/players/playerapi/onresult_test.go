@@ -1,6 +1,7 @@
 package playerapi_test
 
 import (
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -90,5 +91,33 @@ func TestOnResultHasOneAttemptBeforeTheConfirmation(t *testing.T) {
 		cfg := cluster.Config{ConfirmFormat: int(journal.Format11)}
 		_, ada := playTwoRounds(t, &cfg, func() { panic("the backend is down") })
 		wantTotal(t, ada, 11)
+	})
+}
+
+func TestAHangingOnResultRunsOnceAndIsGivenUp(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		var calls atomic.Int32
+		var cfg cluster.Config
+		release := make(chan struct{})
+		free := sync.OnceFunc(func() { close(release) })
+		defer free()
+		n, ada := playTwoRounds(t, &cfg, func() {
+			calls.Add(1)
+			<-release
+		})
+		time.Sleep(3 * time.Minute)
+		if got := calls.Load(); got != 1 {
+			t.Errorf("%d calls run for one round", got)
+		}
+		n.stop()
+		time.Sleep(24 * time.Hour)
+		ada.URL = start(t, cfg).url
+		time.Sleep(3 * time.Minute)
+		free()
+		time.Sleep(2 * time.Minute)
+		wantTotal(t, ada, 10)
+		if got := calls.Load(); got != 2 {
+			t.Errorf("%d calls, want one in each process", got)
+		}
 	})
 }

@@ -32,11 +32,10 @@ type attempt struct {
 	err error
 }
 
-// startAttempt calls Config.Writes and then done on a new goroutine. It reports false if too many are running.
+// startAttempt calls Config.Writes and then done on a new goroutine. It reports false if too many are running, or
+// one for that round.
 func (s *Service) startAttempt(r *Report, done func(attempt)) bool {
-	select {
-	case s.attempts <- struct{}{}:
-	default:
+	if !s.attempts.begin(r) {
 		return false
 	}
 	go func() { // ends with the game's hook, for which a stop does not wait
@@ -46,7 +45,7 @@ func (s *Service) startAttempt(r *Report, done func(attempt)) bool {
 				s.resultFailures.Add(1)
 			}
 			done(a)
-			<-s.attempts
+			s.attempts.end(r)
 		}()
 		a.Result, a.err = s.cfg.Writes(r)
 	}()
@@ -120,9 +119,21 @@ func (s *Service) conclude(r *Report, a attempt) {
 	_ = s.Saves.Apply(ctx, &a.Result)
 }
 
+// giveUpOverdue ends the rounds whose hook still hangs after retryFor. They write nothing, and make room for others.
+func (s *Service) giveUpOverdue(ctx context.Context) {
+	for _, r := range s.attempts.overdue() {
+		s.resultFailures.Add(1)
+		s.cfg.Log.Error("OnResult has not returned within a day: the round does not count", "match", r.Match,
+			"round", r.Round)
+		_ = s.Saves.Apply(ctx, &store.Result{Match: r.Match, Round: r.Round}) // or else it gets one more attempt
+		s.attempts.end(r)
+	}
+}
+
 // retryRounds starts attempts at the rounds that are due. It leaves half of maxAttempts to new rounds.
 func (s *Service) retryRounds(ctx context.Context) {
-	room := maxAttempts/2 - len(s.attempts)
+	s.giveUpOverdue(ctx)
+	room := maxAttempts/2 - s.attempts.count()
 	if room <= 0 || !s.DB.Store.KeepsFailedRounds() {
 		return
 	}

@@ -79,7 +79,7 @@ type Service struct {
 	deleting     atomic.Pointer[deletingList]
 	eraseFailed  atomic.Bool
 
-	attempts       chan struct{} // one for each call of Config.Writes that startAttempt has made
+	attempts       attempts      // locks itself
 	resultFailures atomic.Uint64 // of Config.Writes
 
 	bans             atomic.Pointer[banList]
@@ -89,7 +89,7 @@ type Service struct {
 
 // Open opens the store. It fails if the database rejects the node, but not if it is merely unreachable.
 func Open(cfg Config) (s *Service, err error) {
-	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1), attempts: make(chan struct{}, maxAttempts)}
+	s = &Service{cfg: cfg, deletions: make(chan chan struct{}, 1)}
 	s.bans.Store(&banList{})
 	s.deleting.Store(&deletingList{})
 	access := database.Config{Address: cfg.Address, Peers: cfg.Peers, Log: cfg.Log, Route: cfg.Route,

@@ -17,7 +17,12 @@ const hookTimeout = 30 * time.Second
 
 // hooks has the functions of a cluster.Config that call those of server.ts. The library overtime/server declares the
 // objects that they pass.
-type hooks struct{ server *script.Server }
+type hooks struct{ server caller }
+
+// A caller is a script.Server.
+type caller interface {
+	Call(ctx context.Context, function string, argument, result any) error
+}
 
 type object = map[string]any
 
@@ -72,10 +77,8 @@ func (h hooks) signIn(provider string) cluster.SignIn {
 	}
 }
 
-// resultTimeout limits onResult if its process is down. It is above the limit in js/node/functions.ts.
-const resultTimeout = 45 * time.Second
-
 // onResult panics if the function fails, after the writes that it has made. The node then tries again.
+// While the process is down, it waits: a node whose upgrade is not confirmed has only one attempt.
 func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 	players := []object{}
 	for _, p := range r.Players {
@@ -97,9 +100,7 @@ func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 		}
 		Thrown string
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), resultTimeout)
-	defer cancel()
-	err := h.server.Call(ctx, "onResult", object{
+	err := h.server.Call(context.Background(), "onResult", object{
 		"match": r.Match, "game": r.Game, "round": r.Round, "ended": r.Ended.UnixMilli(), "queue": r.Queue,
 		"room": r.Room, "labels": r.Labels, "result": json.RawMessage(r.Result), "players": players,
 		"abandoned": r.Abandoned, "calledOff": r.CalledOff,

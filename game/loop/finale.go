@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/finale"
 	"github.com/overtime-server/overtime/game/internal/pending"
 	"github.com/overtime-server/overtime/game/journal"
@@ -24,12 +25,22 @@ func (p *planner) order(why Outcome, e journal.Event) {
 		p.stop = why
 	}
 	switch {
+	case e.Number != 0: // it has its own time to wait
 	case why == OverFinished:
 		e.Number = finale.Grace(p.core.head.Hz)
 	case why == OverShutdown && !p.core.head.World: // a world keeps its calls
 		e.Number = ticks(shutdownGrace, p.core.head.Hz)
 	}
 	p.event(e)
+}
+
+// interrupt plans what Match.Interrupt orders.
+func (p *planner) interrupt() {
+	e := journal.Event{Kind: journal.EventStop, Data: []byte(OverShutdown.String())}
+	if p.core.has(behavior.FinalAnswers) {
+		e.Number = finale.Grace(p.core.head.Hz)
+	}
+	p.end(OverShutdown, e)
 }
 
 // deferEnd turns the end of a match into its closing, if it has anything to wait for.

@@ -104,6 +104,14 @@ func (m *Match) Stop(why Outcome) {
 	}
 }
 
+// Interrupt is Stop with OverShutdown on a node that keeps running: the match waits for the answers of its services as
+// a finished one does. It does not block. Any goroutine.
+func (m *Match) Interrupt() {
+	if m.retired.Load() == nil {
+		_ = m.put(item{kind: itemInterrupt}) // it fails only if the match is over
+	}
+}
+
 // Done is closed when the match has ended, the sink was told and its recording is complete. With a Replica an end waits for its release, or for
 // Retire, or Stop with OverShutdown, for as long as it takes.
 func (m *Match) Done() <-chan struct{} { return m.done }

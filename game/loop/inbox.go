@@ -46,6 +46,7 @@ const (
 	itemKick
 	itemRemove
 	itemStop
+	itemInterrupt
 	itemPause  // number: 1 pauses, 0 goes on
 	itemFinish // data is the result
 	itemSay    // data is the text
@@ -131,7 +132,7 @@ func (b *inbox) put(it item) error {
 	switch {
 	case b.closed:
 		return ErrOver
-	case it.kind == itemDetach || it.kind == itemStop:
+	case it.kind == itemDetach || it.kind == itemStop || it.kind == itemInterrupt:
 	case len(b.items) >= b.limit:
 		return ErrBusy
 	case it.journaled():

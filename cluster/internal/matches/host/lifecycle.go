@@ -79,10 +79,11 @@ func (m *Match) Leave(e Exit) {
 }
 
 // EndAsLost ends a match that has been continued only to store what it owes. It stops as it would with its node, so it
-// blames no player, but its result says that it is lost. It does not block. Any goroutine.
+// blames no player, but it waits for its services as a finished match does, and its result says that it is lost. It
+// does not block. Any goroutine.
 func (m *Match) EndAsLost(why string) {
 	m.lostFor.Store(&why)
-	m.Stop(loop.OverShutdown)
+	m.Interrupt()
 }
 
 // Suspends reports whether the match has been told to leave for a store, from which its last tick is continued.

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,5 +33,29 @@ func TestSimAMatchThatWasDownTooLongStoresItsSaves(t *testing.T) {
 		}
 		w.Stay("gb", "fair", "south")
 		w.wantTokens("gb", 5*time.Second, token)
+	})
+}
+
+func TestSimAMatchThatWasDownTooLongWaitsForItsPurchases(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := openFair(sim, 1, false, func(c *cluster.Config) {
+			c.Games, c.Durable = append(slices.Clip(c.Games), armoryGame()), true
+			c.Services = append(c.Services, cluster.Serve(smith, func(context.Context, cluster.Call, bool) (bool, error) {
+				time.Sleep(4 * time.Second)
+				return true, nil
+			}))
+		})
+		_, v := w.Stay("ga", "armory", "north")
+		match := *v.Match.Load()
+		askFair(w, v, buySword, false)
+		time.Sleep(time.Second)
+		data := w.Crash(w.Alive()...)
+		time.Sleep(11 * time.Minute)
+		w.Boot(data[0])
+		time.Sleep(15 * time.Second)
+		w.WantOutcomes(match, "lost")
+		if bag, err := cluster.ReadSave[swords](context.Background(), w.node(), "ga", "armory"); bag.Count != 1 {
+			w.Fail("the save is %+v: %v", bag, err)
+		}
 	})
 }

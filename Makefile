@@ -119,7 +119,7 @@ clean:
 .PHONY: test ci ci-full steps
 
 # Flags such as -shuffle, -count and -exec would turn Go's test cache off.
-## Run the quick tests of every package, or of PACKAGES, and those of the web client
+## Run the quick tests of every package, or of PACKAGES, and with Node.js those in TypeScript
 test: $(if $(NODE),$(SCRIPT_TOOLS))
 	@$(GOTEST) -short -p 3 -parallel 8 $(or $(PACKAGES),$(TEST_PACKAGES))
 	@$(if $(NODE),$(if $(PACKAGES),,.ci/web test),echo 'The TypeScript tests were skipped: Node.js is not installed.')
@@ -134,11 +134,11 @@ FULL_STEPS := check-tools browser journey engines new test-npm acme helm site de
 ci ci-full: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 ci ci-full: export CGO_ENABLED ?= 0
 
-## Run the checks that every change must pass, or only STEPS
+## Run the checks that every change must pass, or only some: STEPS="lint api"
 ci:
 	@$(MAKE) --no-print-directory $(or $(STEPS),$(CI_STEPS))
 
-## Run all other checks, as every night and before a release, or only STEPS
+## Run all other checks, as every night and before a release, or only some: STEPS="browser new"
 ci-full:
 	@$(MAKE) --no-print-directory $(or $(STEPS),$(FULL_STEPS))
 

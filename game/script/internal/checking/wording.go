@@ -40,7 +40,6 @@ var phrases = []string{
 	", and leave any json tag as it was", "",
 	".ConvertOldSave changes", ": the function of playerSave changes",
 	"its ConvertOldSave", "the function of its playerSave",
-	"game.Own or game.Team", "own(player) or team(number)",
 	"has no show tag", "has no .show()",
 	"without a show tag", "without .show()",
 	"a struct with a show tag sends only its tagged fields", "a struct with .show() on a field sends only such fields",

@@ -501,7 +501,7 @@ var rules = map[string]rule{
 		not: []string{"net", "os"}},
 
 	"cluster/internal/tools/contract": {own: []string{"game", "game/textfile", "game/literals"}, not: remote},
-	"cluster/internal/tools/rowtypes": {own: []string{"game", "game/loop", "game/structs",
+	"cluster/internal/tools/rowtypes": {own: []string{"game", "game/loop", "game/structs", "cluster/internal/base/sandbox",
 		"game/literals", "netcode/web", "cluster/internal/tools/contract"}, not: remote},
 
 	"cluster/server": {own: []string{vocab,

@@ -1,6 +1,7 @@
 package rowtypes
 
 import (
+	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/literals"
@@ -34,7 +35,7 @@ func typeScriptTypes(def game.Def, unions map[string][]string) []byte {
 	}
 	if len(unions) > 0 && def.Unstarted != nil {
 		m, _ := def.Unstarted(game.Setup{})
-		if w, ok := m.(unionWriter); ok {
+		if w, ok := sandbox.Own(m).(unionWriter); ok {
 			return w.TypeScript(unions)
 		}
 	}

@@ -60,7 +60,8 @@ func (n *Node) wakeWorlds(ctx context.Context, game string) (failed error) {
 				time.Sleep(100 * time.Millisecond)
 			}
 			_, err = n.router.Running(ctx, m.ID)
-			if after = m.ID; err != nil && !errors.Is(err, vocab.ErrNotFound) {
+			after = m.ID
+			if err != nil && !errors.Is(err, vocab.ErrNotFound) {
 				failed = err
 			}
 		}

@@ -47,7 +47,8 @@ func (c *Cluster) stepWithGrants(s *Sim) {
 	}
 	s.step()
 	for _, d := range slices.Backward(delivered) {
-		if i := d[0]; s.harness.Reply(d[1]).Err == nil {
+		i := d[0]
+		if s.harness.Reply(d[1]).Err == nil {
 			c.Grants = slices.Delete(c.Grants, i, i+1)
 		}
 	}

@@ -23,7 +23,9 @@ func (s *Sim) NextRound() error {
 	}
 	err := s.edited().NextRound(func(next game.Setup) error {
 		setup := s.Setup
-		setup.Seed, setup.Round, setup.Previous = next.Seed, next.Round, next.Previous
+		setup.Seed = next.Seed
+		setup.Round = next.Round
+		setup.Previous = next.Previous
 		m, err := s.Def.New(setup)
 		if err == nil {
 			setup.Previous = nil

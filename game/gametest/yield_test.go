@@ -234,10 +234,12 @@ func TestClusterTakesAnAwaitedSaveBack(t *testing.T) {
 			mail.Command(ada, []byte("bet {}")) // which waits too
 		}
 		save := func() string { return string(c.Saves[SaveKey{"chips", "ada"}]) }
-		if c.Run(59 * 30); save() != `{"Chips":100}` || len(live.Players) != 1 {
+		c.Run(59 * 30)
+		if save() != `{"Chips":100}` || len(live.Players) != 1 {
 			t.Errorf("%s: the save is %s, and the other match has %v", name, save(), live.Players)
 		}
-		if c.Run(60); save() != want || len(live.Players) != 0 {
+		c.Run(60)
+		if save() != want || len(live.Players) != 0 {
 			t.Errorf("%s: a minute later, the save is %s, and the other match has %v", name, save(), live.Players)
 		}
 	}

@@ -84,7 +84,8 @@ func wagerDef() game.Def {
 			if m.Due != 0 && t.Player(m.Due).Number != 0 {
 				m.lose(t, m.Due, "step")
 			}
-			if m.Due = 0; m.Ends {
+			m.Due = 0
+			if m.Ends {
 				m.Told = append(m.Told, "end")
 				t.End("ended")
 			}
@@ -99,7 +100,8 @@ func wagerDef() game.Def {
 		Handlers: []structs.Handler[wager]{
 			structs.PlayerSave(func(m *wager, player uint32) *wallet { return m.Purses[player] }),
 			structs.Timer(func(m *wager, t *tick, x timeout) {
-				if m.lose(t, x.Loser, x.Then); x.Then == "timer and end" {
+				m.lose(t, x.Loser, x.Then)
+				if x.Then == "timer and end" {
 					t.End("timeout")
 				}
 			}),
@@ -124,7 +126,9 @@ func inWager(t *testing.T, name string, run func(w *wagerRig)) {
 		bubble(t, func(t *testing.T) {
 			w := &wagerRig{t: t}
 			w.Match = startRecorded(t, func(c *Config) {
-				c.Game, c.Progress, c.Format = wagerDef(), true, journal.Latest()
+				c.Game = wagerDef()
+				c.Progress = true
+				c.Format = journal.Latest()
 				c.SeatHold = time.Hour
 				c.Rounds, c.Log = 0, slog.New(slog.NewTextHandler(&w.log, nil))
 			})
@@ -191,7 +195,8 @@ var awaitedA = AwaitedSave{ID: "a", Player: 1, Lease: 1}
 func TestEventWaitsForAYieldedSave(t *testing.T) {
 	for _, event := range []string{"timer", "date", "answer"} {
 		inWager(t, event, func(w *wagerRig) {
-			if w.do(w.b, event); event == "answer" {
+			w.do(w.b, event)
+			if event == "answer" {
 				ok(w.t, w.Resolve(1, []byte("true"), nil))
 			}
 			wait(5)
@@ -372,7 +377,8 @@ func TestStepRemovesThePlayerOfAYieldedSave(t *testing.T) {
 			if forfeits {
 				w.do(w.b, "forfeits")
 			}
-			if w.do(w.b, "step"); forfeits {
+			w.do(w.b, "step")
+			if forfeits {
 				w.wantTold()
 			} else {
 				w.wantTold("left 1")

@@ -32,7 +32,8 @@ func TestClockFollowsTheNodeAndNeverGoesBack(t *testing.T) {
 		}
 		tell(t, m, l, "ring 3600000")
 		wait(3000)
-		if wantNow(); anchors > 1 {
+		wantNow()
+		if anchors > 1 {
 			t.Errorf("%d anchors", anchors)
 		}
 		offset.Store(int64(2 * time.Hour))

@@ -207,7 +207,8 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			m.Retire(OverMoved, "")
 			<-m.Done()
 
-			if f.core.Raise(journal.Latest()); f.core.head.Format != format {
+			f.core.Raise(journal.Latest())
+			if f.core.head.Format != format {
 				t.Error("a full state was raised")
 			}
 			next, s := takeOver(t, m, f, func(c *Config) { heapDef(c); c.Node = "n2" })
@@ -217,7 +218,8 @@ func TestDiagnosticsTakeNoRoomFromTheGame(t *testing.T) {
 			}
 			tell(t, next, a, fmt.Sprint("hidden ", 50-room))
 			pinging(next, a, 6, 400*time.Millisecond)
-			if stop(next); next.core.diagnostics.data == "" && format == journal.Latest() {
+			stop(next)
+			if next.core.diagnostics.data == "" && format == journal.Latest() {
 				t.Errorf("format %d: a state that has shrunk lacks the diagnostics", format)
 			}
 		})

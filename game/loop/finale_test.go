@@ -238,7 +238,8 @@ func TestShutdownDoesNotWaitForASlowService(t *testing.T) {
 		wait(30)
 		began := time.Now()
 		d.Stop(OverShutdown)
-		if <-d.Done(); time.Since(began) > shutdownGrace+time.Second/10 {
+		<-d.Done()
+		if time.Since(began) > shutdownGrace+time.Second/10 {
 			d.t.Errorf("it ends after %v", time.Since(began))
 		}
 	})

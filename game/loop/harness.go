@@ -54,7 +54,9 @@ func NewHarness(def *game.Def, setup game.Setup, world HarnessGame) (*Harness, e
 		return nil, err
 	}
 	c := m.core
-	h.m, h.core, h.plan = m, c, &m.plan
+	h.m = m
+	h.core = c
+	h.plan = &m.plan
 	m.tested = true
 	c.causes.Spend = nil // no test depends on the time that it takes
 	c.head.Seats, c.head.SeatHold = setup.Seats, math.MaxUint32
@@ -95,7 +97,9 @@ func (h *Harness) SetTime(tick uint32, clock game.Clock) {
 
 // Step runs the next tick with the queued events, and some inputs in the order of their players. It follows SetTime.
 func (h *Harness) Step(inputs []journal.Inputs) {
-	m, c, p := h.m, h.core, h.plan
+	m := h.m
+	c := h.core
+	p := h.plan
 	if !c.finale.On() {
 		h.Overrun()
 	}

@@ -37,7 +37,9 @@ const (
 func (c *Core) newPlayer(e *journal.Event) *player {
 	c.saves.Join(e.Player, &e.Join)
 	p := &player{number: e.Player, who: e.Join, online: true, generation: 1}
-	p.who.Save, p.who.Lease, p.who.Receipts = "", 0, ""
+	p.who.Save = ""
+	p.who.Lease = 0
+	p.who.Receipts = ""
 	return p
 }
 

@@ -37,7 +37,9 @@ func marksmen(tick uint32, rnd *game.Rand) *journal.Record {
 
 // What players saw survives the death of a node: one core plays on, another is saved and loaded into a new one every 7 ticks, and all states are equal.
 func TestPastSurvives(t *testing.T) {
-	a, b, without := arenaCore(t, journal.Latest()), arenaCore(t, journal.Latest()), arenaCore(t, journal.Format2)
+	a := arenaCore(t, journal.Latest())
+	b := arenaCore(t, journal.Latest())
+	without := arenaCore(t, journal.Format2)
 	rnd, differ := game.NewRand(9), false
 	for tick := uint32(1); tick <= 3000; tick++ {
 		rec := marksmen(tick, rnd)

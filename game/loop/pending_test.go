@@ -141,7 +141,10 @@ func TestRetiredMatchShowsItsLastSaves(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		m, _ := startTest(t, func(cfg *Config) {
 			cfg.Game.New = func(game.Setup) (game.Match, error) { return diary{}, nil }
-			cfg.Game.Saves, cfg.Progress, cfg.Format, cfg.Replica = true, true, journal.Latest(), silentReplica{}
+			cfg.Game.Saves = true
+			cfg.Progress = true
+			cfg.Format = journal.Latest()
+			cfg.Replica = silentReplica{}
 		})
 		m.Release(Solo)
 		var links []*link

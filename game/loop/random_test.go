@@ -142,7 +142,8 @@ func TestRestoredWorldDrawsOtherNumbers(t *testing.T) {
 		for _, next := range []journal.Key{{}, {2}, {3}} {
 			c, _ := newDealer(t, key)
 			c.head.World = true
-			if head := c.Header(); next != (journal.Key{}) {
+			head := c.Header()
+			if next != (journal.Key{}) {
 				head.Key = next
 				_, err := c.Replace(head, nil)
 				ok(t, err)

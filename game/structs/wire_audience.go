@@ -54,7 +54,8 @@ func (a audience) ownedBy(number reflect.Value, as words) audience {
 	if as != wordTeamID {
 		n = a.players.Player(n).Team
 	}
-	if a.owner = ownedByOthers; n == a.team {
+	a.owner = ownedByOthers
+	if n == a.team {
 		a.owner = ownedByTeam
 	}
 	return a

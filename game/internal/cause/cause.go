@@ -199,7 +199,9 @@ func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.Decided, t.CanWait, t.Faults, t.Notices = nil, t.CanWait[:0], nil, nil
 	t.skip, t.Skipped, t.Current, t.Seen = nil, nil, ID{}, nil
 	t.Senderless = nil
-	t.Replies, t.Stepped, t.ForStep = false, false, false
+	t.Replies = false
+	t.Stepped = false
+	t.ForStep = false
 	t.Requests.beginRun()
 }
 

@@ -82,7 +82,11 @@ func (q *Requests) Open(before *rope.Rope, worldAt int) {
 func (q *Requests) CheckEach() { q.scrutiny = everyRequest }
 
 // Close ends them.
-func (q *Requests) Close() { q.open, q.undone, q.doubted = false, nil, false }
+func (q *Requests) Close() {
+	q.open = false
+	q.undone = nil
+	q.doubted = false
+}
 
 func (q *Requests) beginRun() {
 	q.count, q.imaged = 0, 0

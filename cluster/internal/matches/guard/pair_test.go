@@ -46,7 +46,9 @@ func TestModelOfTwoNodes(t *testing.T) {
 	})
 	t.Run("a third node comes or goes", func(t *testing.T) {
 		o := pairs(3, 3)
-		o.inputs, o.plans, o.only = 1, 2, newWitness|dropsWitness
+		o.inputs = 1
+		o.plans = 2
+		o.only = newWitness|dropsWitness
 		explore(t, o, " witness witness promote", " promote adopt alone")
 	})
 	t.Run("any crash is survived", func(t *testing.T) {

@@ -285,7 +285,9 @@ func TestSimTheFirstGuestStaysTheIDOfAnEarlyAccount(t *testing.T) {
 		t.Skip("long simulation: make test-sim")
 	}
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
-		w, farm, inn := openFarms(sim, false), farmRules(), farmRules()
+		w := openFarms(sim, false)
+		farm := farmRules()
+		inn := farmRules()
 		farm.Def.StableIDs = true
 		inn.Def.Name, inn.Def.SaveName = "inn", "farm"
 		w.Games, w.Format = []game.Def{farm.Game(), inn.Game()}, journal.Previous

@@ -124,9 +124,8 @@ func TestSimRestoreAfterABadRelease(t *testing.T) {
 		fails := simtest.RealmRules(false)
 		fails.Step = func(m *simtest.Realm, _ *structs.Tick) { m.Arrived /= int(m.Vault) }
 		deploy(fails, 3, 1, 2)
-		if _, _, err := w.Inspect("north"); err == nil {
-			w.Fail("the world has not failed")
-		}
+		// The world stops after 10 s of failed steps.
+		w.Eventually(20*time.Second, func() bool { _, _, err := w.Inspect("north"); return err != nil })
 		putBack(w.World, id, entry)
 		w.Eventually(20*time.Second, func() bool { _, _, err := w.Inspect("north"); return err == nil })
 		w.WantWorld("north", id, 7)

@@ -216,7 +216,9 @@ func TestSimReleasedLinkOfAnOperator(t *testing.T) {
 	for r, want := range map[release]int{tenthRelease: http.StatusOK, ninthRelease: http.StatusUnauthorized} {
 		simtest.Run(t, 1, func(sim *simtest.World) {
 			w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) {
-				c.Games, c.SecretFile, c.Store = ballGames[ballSilver](2), "", ""
+				c.Games = ballGames[ballSilver](2)
+				c.SecretFile = ""
+				c.Store = ""
 				c.Operators = r.path("operators.json")
 			}}
 			names := tenthRelease.names(w.T, "written")

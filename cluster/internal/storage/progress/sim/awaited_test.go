@@ -69,7 +69,8 @@ func TestSimOnlyTheBuyerWaitsAfterTheEnd(t *testing.T) {
 			w.Fail("the rival has ended with %q, and the buyer with %q", rival.end(), buyer.end())
 		}
 		w.Endure(5 * time.Second)
-		if w.want(107, 100); buyer.end() != rival.end() {
+		w.want(107, 100)
+		if buyer.end() != rival.end() {
 			w.Fail("the buyer has ended with %q", buyer.end())
 		}
 	})
@@ -85,7 +86,8 @@ func TestSimRestartLeavesTheSaveWithItsBuyer(t *testing.T) {
 		buyer.send("buy 1")
 		w.Boot(w.ShutDown(0, w.owner(buyer.match))[0])
 		w.Endure(20 * time.Second)
-		if w.want(107); w.owner(buyer.match).Host.Get(buyer.match).Info().Leases[0] != lease {
+		w.want(107)
+		if w.owner(buyer.match).Host.Get(buyer.match).Info().Leases[0] != lease {
 			w.Fail("another match has had the save")
 		}
 	})

@@ -401,7 +401,8 @@ func TestSimSleepingMatchYieldsWithoutWaking(t *testing.T) {
 			if !c.stays {
 				w.finish(second)
 			}
-			if w.Endure(90 * time.Second); c.stays && !w.seated(second) {
+			w.Endure(90 * time.Second)
+			if c.stays && !w.seated(second) {
 				w.Fail("the save is taken back at once")
 			}
 			w.Endure(100 * time.Second)

@@ -48,7 +48,7 @@ func TestModelOfTwoNodes(t *testing.T) {
 		o := pairs(3, 3)
 		o.inputs = 1
 		o.plans = 2
-		o.only = newWitness|dropsWitness
+		o.only = newWitness | dropsWitness
 		explore(t, o, " witness witness promote", " promote adopt alone")
 	})
 	t.Run("any crash is survived", func(t *testing.T) {

@@ -57,6 +57,7 @@ func market[Save any](name string, pay func(*Save)) game.Def {
 				pay(&s.Purse)
 				s.Receipts.Set(t.N, 1)
 				coin.SendFrom(t, "ann", x.To, 1)
+				coin.Send(t, x.To, 1) // a reward, which waits instead of being refunded
 			}),
 		},
 		Join: func(_ *state, t *structs.Tick, _ game.Player) {

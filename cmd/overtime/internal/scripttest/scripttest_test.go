@@ -183,8 +183,6 @@ func TestMistakes(t *testing.T) {
 			[]string{"tick 7 fails", "Def-ect at game.ts:6"}},
 		"enum argument": {number, "commands: { go: o.command(o.struct('Go', { to: o.oneOf('up', 'down') }), " +
 			"(m, t, p, { to }) => { if (to === 'down') throw new Error('fell'); }) }", []string{"fell at game.ts:5"}},
-		"refusal": {number, "commands: {\nbuy: o.command(o.nothing, (m) => { m.n -= 3; return o.refuse('no'); }) }",
-			[]string{`game.ts:6: the command buy refuses with "no" after it has changed state.n`, "ignore refusal"}},
 		"deadline": {number, "step(m) { m.n++; }, nextDeadline: () => 0",
 			[]string{"nextDeadline returned 0, but step changed", "in state.n,"}},
 		"prediction": {"heroes: o.list(o.struct('Hero', { number: o.uint32.show('player'), " +

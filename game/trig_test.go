@@ -120,6 +120,9 @@ func ulps(got float64, want *big.Float) float64 {
 }
 
 func TestTrigAccuracy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	pi := referenceAtan(exact(1, reductionBits))
 	pi.Mul(pi, big.NewFloat(4))
 	// The first is the float64 that is closest to a multiple of Pi/2.

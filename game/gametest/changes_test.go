@@ -72,6 +72,9 @@ func checkedIn(t *testing.T, dir string, def game.Def, dropped ...string) *trans
 }
 
 func TestChangesOfStoredTypes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	otherSaves := func(version uint32) game.Def {
 		def := firstRelease(version)
 		def.SaveName = "other"

@@ -175,6 +175,9 @@ func lateClock() game.Def {
 }
 
 func TestFindings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for name, c := range map[string]struct {
 		def  game.Def
 		want []string

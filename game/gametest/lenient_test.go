@@ -95,17 +95,26 @@ func minesRules() structs.Rules[mineField] {
 }
 
 func TestWithoutStrictHiddenMines(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	gametest.Check(t, minesRules().Game(), gametest.Options{})
 }
 
 func TestWithoutStrictPushingAfterTheStart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	rules := fieldRules((*mineField).push, structs.Command("start", (*mineField).start))
 	gametest.Check(t, rules.Game(), gametest.Options{})
 }
 
 func TestWithoutStrictHiddenBonus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	rules := fieldRules((*mineField).score, structs.Command("start", (*mineField).start))
 	gametest.CheckVersions(t, rules.Game(), t.TempDir(), gametest.Options{})
@@ -113,6 +122,9 @@ func TestWithoutStrictHiddenBonus(t *testing.T) {
 
 // This game cannot take it if, after its start, all but one of its players leave at once.
 func TestWithoutStrictSuddenExodus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	rules := fieldRules(func(m *mineField, _ *structs.Tick) {
 		present := int32(len(m.Players))

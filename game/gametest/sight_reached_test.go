@@ -78,6 +78,9 @@ func villageWith(mistake string) game.Def {
 }
 
 func TestPredictionBeyondTheLobby(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	for mistake, want := range map[string]string{
 		"": "", "password": "", "hidden movement": "the field Storm", "hidden count": "the field Storm",
@@ -94,6 +97,9 @@ func TestPredictionBeyondTheLobby(t *testing.T) {
 }
 
 func TestWhatIsNotCheckedIsLogged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	c := checked(t, villageWith("password"), true)
 	c.expect(t)
@@ -111,6 +117,9 @@ func TestWhatIsNotCheckedIsLogged(t *testing.T) {
 }
 
 func TestPredictionBeyondTheLobbyFailsOnlyAStrictCheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	for _, mistake := range []string{"hidden movement", "hidden count", "skipped after the lobby"} {
 		if c := checked(t, villageWith(mistake), false); c.Failed() || !strings.Contains(c.log, "(prediction)") {
@@ -123,6 +132,9 @@ func TestPredictionBeyondTheLobbyFailsOnlyAStrictCheck(t *testing.T) {
 }
 
 func TestAdviceKeepsASecret(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	err := gametest.Verify(minefield(false), gametest.Options{})
 	if err == nil || !strings.Contains(err.Error(), "Mines, which the player is not sent, or not exactly; if it is a "+

@@ -22,6 +22,9 @@ export default o.rules(o.struct('Match', { seats: o.list(Seat).show('all') }), {
 });`
 
 func TestCheckAdvisesOnAnAbsentPlayersSave(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	run := func(pay string) (passed bool, report string) {
 		entry, built := writeGame(t, strings.Replace(parlor, "PAY", pay, 1)), t.TempDir()

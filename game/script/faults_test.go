@@ -125,6 +125,9 @@ func (x *table) state() string {
 }
 
 func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	def := startMistakes(t).Game()
 	for command, want := range map[string][]string{
@@ -196,6 +199,9 @@ func TestArgumentOutsideItsEnumIsRefused(t *testing.T) {
 
 // Engines die at any moment: between ticks, between the handlers of one, and during a question.
 func TestKilledEnginesCostNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	p := startVault(t)
 	r, ticks := game.NewRand(3), 0

@@ -57,6 +57,9 @@ export default o.rules(o.struct('Match', { balls: o.list(Ball).show('predict') }
   def: { name: 'g', version: 1 }, step() {}, commands: { use: o.request(o.nothing, o.string, all) } });`
 
 func TestLibrariesLoadUnpatched(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	const want = "planck -10, matter 40, rapier -10, lodash 123, immer 12, zod e4false, chess true"
 	entry := writeGame(t, libraries)

@@ -86,6 +86,9 @@ func TestSessionsWithoutATickHaveAParty(t *testing.T) {
 }
 
 func TestSlowDoorIsADebtOfItsVisitor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	def := start(t, `export default o.rules(o.struct('M', { n: o.int32.show('all') }), {
 		def: { name: 'gate', version: 1 }, step() {},

@@ -103,6 +103,9 @@ func TestAStrictGameIsPredicted(t *testing.T) {
 }
 
 func TestPredictionCannotNeedAPrivateFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	const private = `import * as o from 'overtime/game';
 export const words = ['a'], Hidden = o.struct('Hidden', {}), step = () => {}, steer = o.input(Hidden, step);

@@ -168,6 +168,9 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 }
 
 func TestARefusalMustBeReturned(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	const mistake = ": refuse(...) has no effect without return: "
 	build := func(body string, files ...string) error {

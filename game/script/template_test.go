@@ -29,6 +29,9 @@ func compareProgram(t *testing.T, program, twin string, files map[string]string)
 }
 
 func TestTheTemplateAndItsTwinDoTheSame(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	const program = "../../cmd/overtime/internal/starter/mygame"
 	twin := t.TempDir() // the template's own folder has no compiler

@@ -108,6 +108,9 @@ func playTwins(t *testing.T, twin game.Def, seed uint64, ticks int, between func
 }
 
 func TestTwinsDoTheSame(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	twin, own := startVault(t).Game(), vault()
 	if !reflect.DeepEqual(twin.Kinds, own.Kinds) {
@@ -138,6 +141,9 @@ func TestTwinsDoTheSame(t *testing.T) {
 }
 
 func TestVerify(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	options := gametest.Options{Runs: 2, Ticks: 150, Services: vaultServices}
 	check(t, gametest.Verify(startVault(t).Game(), options))

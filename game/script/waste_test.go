@@ -70,6 +70,9 @@ func (x *table) expect(texts ...string) {
 }
 
 func TestValueOnWhichStepLoopsCostsItsCommand(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	x := newTable(t, startWasteful(t).Game())
 	x.send("say 1")
@@ -80,6 +83,9 @@ func TestValueOnWhichStepLoopsCostsItsCommand(t *testing.T) {
 }
 
 func TestFloodOfValuesOnWhichStepLoopsCostsOnlyItsPlayer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	takesSeconds(t)
 	p := startWasteful(t)
@@ -94,6 +100,9 @@ func TestFloodOfValuesOnWhichStepLoopsCostsOnlyItsPlayer(t *testing.T) {
 }
 
 func TestStepThatLoopsByItselfEndsItsMatch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	p := startWasteful(t)
 	x := newTable(t, p.Game())
@@ -110,6 +119,9 @@ func TestStepThatLoopsByItselfEndsItsMatch(t *testing.T) {
 }
 
 func TestBurstOfLoopsRunsTwo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	p := startWasteful(t)
 	x := newTable(t, p.Game())
@@ -135,6 +147,9 @@ func TestALoopWakesTheWatchdogOfAnIdleEngine(t *testing.T) {
 }
 
 func TestSlowCommandsDelayThoseOfTheirPlayer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	def, node := startWasteful(t).Game(), new(loop.Governor)
 	x, other := newTableOf(t, def, node, "ann"), newTableOf(t, def, node, "ann", "bob")
@@ -153,6 +168,9 @@ func TestSlowCommandsDelayThoseOfTheirPlayer(t *testing.T) {
 }
 
 func TestSlowInputRemovesItsPlayer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	takesSeconds(t)
 	x := newTable(t, startWasteful(t).Game())
@@ -163,6 +181,9 @@ func TestSlowInputRemovesItsPlayer(t *testing.T) {
 }
 
 func TestLargeStateIsNotTheHandlersCost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	takesSeconds(t)
 	x := newTable(t, startWasteful(t).Game())
@@ -178,6 +199,9 @@ func TestLargeStateIsNotTheHandlersCost(t *testing.T) {
 
 // The cheap match must not have to wait for the end of any loop, which a busy machine delays as much as its ticks.
 func TestLoopsInNineRoomsStopNoOtherMatch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	takesSeconds(t)
 	p, node := startWasteful(t), new(loop.Governor)

@@ -152,6 +152,9 @@ func TestPinnedMatchOutlastsARollingRelease(t *testing.T) {
 }
 
 func TestNobodyLosesRatingToARelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for name, c := range map[string]struct {
 		pinned     bool
 		version    uint32 // of the server that raises the minimum from 1 to 2

@@ -41,6 +41,9 @@ func compileInn(t *testing.T, server string) string {
 }
 
 func TestAHonoAppUsesItsNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Setenv("PAYMENT_SECRET", "sesame")
 	ctx, node := t.Context(), startTavern(t, compileInn(t, ""), t.TempDir())
 	ada := &client.Server{URL: node.URL()}

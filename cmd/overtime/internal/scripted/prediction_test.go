@@ -63,6 +63,9 @@ func downloads(t *testing.T, source string, p *Predictor) (map[string]string, er
 }
 
 func TestOnlyAPredictingGameShipsLogic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	t.Parallel()
 	if files, err := downloads(t, predictingGame(t, "all"), &Predictor{}); err != nil || len(files) > 0 {
 		t.Errorf("a game that does not predict: %d files, %v", len(files), err)

@@ -71,6 +71,9 @@ func startRoutes(t *testing.T, routes string) *cluster.Node {
 }
 
 func TestRoutesSpeakHTTP(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	node := startRoutes(t, `
 		'/echo': async (r) => new Response(await r.arrayBuffer(), { headers: { 'X-Text': r.headers.get('X-Text') } }),
 		'/where': (r, { address }) => new Response([r.method, r.url, address].join(' ')),

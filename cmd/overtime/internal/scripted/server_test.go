@@ -230,6 +230,9 @@ func wantStatus(t *testing.T, err error, status int, text string) {
 }
 
 func TestServerTSConfiguresANode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	shop, ctx := newMockShop(t, 40), t.Context()
 	node := startTavern(t, compileTavern(t, ""), t.TempDir())
 	server := client.Server{URL: node.URL(), HTTP: &http.Client{Timeout: time.Minute}}
@@ -276,6 +279,9 @@ func TestServerTSConfiguresANode(t *testing.T) {
 }
 
 func TestServerTSCanTurnDurableOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	for fields, want := range map[string]bool{"": true, "durable: false": false} {
 		g, err := Start(compileTavern(t, tavernWith(fields)), Options{Log: slog.New(slog.DiscardHandler)})
 		succeed(t, err)
@@ -381,6 +387,9 @@ if (require('worker_threads').isMainThread && process.argv[1]) {
 
 // The shop has charged each time, but has not said so.
 func TestAPurchaseIsChargedAndDeliveredOnceThroughKills(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	if dir := os.Getenv("TAVERN_DIR"); dir != "" { // this process is the node
 		node := startTavern(t, os.Getenv("TAVERN_BUILT"), filepath.Join(dir, "data"))
 		succeed(t, os.WriteFile(filepath.Join(dir, "url"), []byte(node.URL()), 0o644))

@@ -11,6 +11,9 @@ import (
 )
 
 func TestOtherFlagsLeaveTheRecordedVersion(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	rules := `settings: o.settings(o.struct('Settings', { goal: o.int32 }), { goal: 10 }, (m, s) => { m.goal = s.goal; }),
 		join(m, t) { m.n += t.rand.intN(1000); }`

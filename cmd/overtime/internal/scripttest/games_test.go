@@ -55,6 +55,9 @@ func TestMistakesWithTransfersAndGrants(t *testing.T) {
 }
 
 func TestClassesAndUnionsInACluster(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.o.Ticks = 40
 	f.write("game.ts", `import * as o from 'overtime/game';
@@ -98,6 +101,9 @@ func TestClassesAndUnionsInACluster(t *testing.T) {
 }
 
 func TestDestinationsOfTransfers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.o.Ticks = 10
 	f.write("game.ts", `import * as o from 'overtime/game';

@@ -9,6 +9,9 @@ import (
 )
 
 func TestTruncatedStringIsNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	const (
 		fields = "poem: o.string.show('all')"
 		rules  = "step(m) { m.poem = 'x'.repeat(2000); }"

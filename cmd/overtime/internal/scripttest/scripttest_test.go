@@ -107,6 +107,9 @@ func (f *folder) expect(result error, texts ...string) string {
 const number = "n: o.int32.show('all')"
 
 func TestTheManualsExample(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.copy("guess", "game.ts", "game.test.ts")
 	f.write("page.test.ts", "import { test } from 'vitest';")
@@ -119,6 +122,9 @@ func TestTheManualsExample(t *testing.T) {
 }
 
 func TestLibrary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.copy("twins", "vault.ts", "vault.test.ts")
 	f.write("game.ts", "export { default } from './vault.ts';")
@@ -126,6 +132,9 @@ func TestLibrary(t *testing.T) {
 }
 
 func TestPurchaseAtTheEnd(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.write("game.ts", `import * as o from 'overtime/game';
 		const shop = o.service('shop', o.uint32, o.nothing);
@@ -160,6 +169,9 @@ func TestPurchaseAtTheEnd(t *testing.T) {
 }
 
 func TestFailingTestFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.game(number+", far: o.float", "version: 1", `step(m, t) { m.far = -Infinity; console.log('at', t.n);
 		if (t.n === 500) throw new Error('boom'); }`)
@@ -245,6 +257,9 @@ func TestStateOutsideTheMatch(t *testing.T) {
 }
 
 func TestHandlerThatReliesOnARefusalFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	const buy = "commands: { buy: o.command(o.nothing, (m) => { m.n -= 3; return o.refuse('no'); }) }"
 	f.game(number, "version: 1", buy)
@@ -256,6 +271,9 @@ func TestHandlerThatReliesOnARefusalFails(t *testing.T) {
 
 // The check loads damaged states and converts made-up saves, with values that no type of the game has.
 func TestCorrectGameWithEnums(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.write("game.ts", `import * as o from 'overtime/game';
 		const Rank = o.oneOf('recruit', 'veteran');
@@ -278,6 +296,9 @@ func TestCorrectGameWithEnums(t *testing.T) {
 }
 
 func TestVersions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	const phase = ", phase: o.oneOf('lobby', 'play', 'over')"
 	f.game(number+phase+", manaLeft: o.int32", "version: 1", "")

@@ -29,6 +29,9 @@ func TestPhysicsAndALevelFromAFile(t *testing.T) {
 }
 
 func TestLostWritesToCollections(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	f := newFolder(t)
 	f.o.Ticks = 40
 	f.write("game.ts", `import * as o from 'overtime/game';

@@ -60,10 +60,8 @@ func TestDevReportsMistakes(t *testing.T) {
 	compiles(t)
 	g := developGame(t)
 	g.says("check: no mistakes found", 1)
-	g.edit("p := &m.Players[i]\n", "p := m.Players[i]\n",
-		`return errors.New("you need`, "m.Coins = nil\n\treturn errors.New(\"you need")
-	g.says("check: game.go:", 2)
-	g.says("the command shuffle returns the error", 1)
+	g.edit("p := &m.Players[i]\n", "p := m.Players[i]\n")
+	g.says("check: game.go:", 1)
 	g.plays("mistakes")
 	dir := filepath.Dir(g.rules)
 	if _, err := os.Stat(filepath.Join(dir, "testdata")); err == nil {

@@ -90,9 +90,9 @@ func TestScriptDevReportsMistakes(t *testing.T) {
 	dir := guessFolder(t)
 	d, _ := developGuess(t, dir)
 	d.says("check: no mistakes found", 1)
-	d.edit("return refuse(", "return m.high++, refuse(")
-	d.says("the command guess", 1)
-	d.edit("return m.high++, refuse(", "return refuse(",
+	d.edit("return refuse(", "throw new Error('fell: ' + ")
+	d.says("fell: that number is ruled out", 1)
+	d.edit("throw new Error('fell: ' + ", "return refuse(",
 		"if (n < m.secret)", "if (n) return refuse('no');\nif (n < m.secret)")
 	d.says("check: note: game guess: these commands never succeeded", 1)
 	if _, err := os.Stat(filepath.Join(dir, "testdata")); err == nil {

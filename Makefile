@@ -198,9 +198,12 @@ test-tools:
 test-sim:
 	.ci/sim -shuffle=on $(or $(PACKAGES),$(NODE_SIMS))
 
+# The command's tests run by themselves, because the checks of overtime dev only get the CPU time that others leave.
 ## Run all tests of the packages that have long ones, or of PACKAGES, in random order
+test-long: LONG = $(GOTEST) -shuffle=on -p 3 -parallel 8 -timeout 30m
 test-long: $(SCRIPT_TOOLS)
-	$(GOTEST) -shuffle=on -p 3 -parallel 8 -timeout 30m $(or $(PACKAGES),$(LONG_PACKAGES))
+	$(LONG) $(or $(PACKAGES),$(filter-out ./cmd/overtime,$(LONG_PACKAGES)))
+	$(if $(PACKAGES),,$(LONG) ./cmd/overtime)
 
 # ---- The steps of make ci-full
 

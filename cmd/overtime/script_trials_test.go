@@ -213,7 +213,7 @@ func TestScriptTwinsOutliveKillsAndDeploys(t *testing.T) {
 	tryTwins(t, func(t *testing.T, w *twin, dir, exe string) {
 		first, second := w.build(t, dir, 1), w.build(t, dir, 2)
 		r := &rollback{upgrade: newUpgrade(t, 3)}
-		r.serveFolder(first)
+		r.serveFolder(first, "--store", "off")
 		for i := range r.nodes {
 			r.start(i, exe)
 		}
@@ -228,7 +228,7 @@ func TestScriptTwinsOutliveKillsAndDeploys(t *testing.T) {
 		r.start(killed, exe)
 
 		deploy := func(what, built string, migrations int32) {
-			r.serveFolder(built)
+			r.serveFolder(built, "--store", "off")
 			for i := range r.nodes {
 				r.awaitProtection()
 				r.replace(i, exe)

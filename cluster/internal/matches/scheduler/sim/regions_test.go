@@ -345,6 +345,7 @@ func TestSimWorldsKeepTheirRegions(t *testing.T) {
 func TestSimRegionsComeLater(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, false)
+		w.Games = append(w.Games, arena.Game()) // for quickplay
 		w.Grow(3)
 		old := w.Alive()
 		for _, name := range simtest.RealmNames {
@@ -355,7 +356,8 @@ func TestSimRegionsComeLater(t *testing.T) {
 			named := w.AddIn("eu", nil)
 			w.Grow(0)
 			w.StopAll(n)
-			if status, got := w.Ask(named, "ann", "POST", "/v1/quickplay", object{"can_measure": true}); status != 200 {
+			body := object{"game": "arena", "can_measure": true}
+			if status, got := w.Ask(named, "ann", "POST", "/v1/quickplay", body); status != 200 {
 				w.Fail("quickplay with %d named nodes: %d %v", i+1, status, got)
 			}
 		}

@@ -133,6 +133,9 @@ func TestShortBreaksAreNotTold(t *testing.T) {
 
 // Ten times as many reconnects as one player once made: ten players whose connections break 28 times a second cost a bystander hardly more than their seats.
 func TestReconnectsCostOthersLittle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
 		e.match("m", (&lab{}).in(func(c *loop.Config) { c.Seats = 100 }))
 		for i := range 60 {

@@ -160,6 +160,9 @@ func TestNewInTypeScriptFromARelease(t *testing.T) {
 }
 
 func TestNewInAnEmptyRepository(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	game := filepath.Join(t.TempDir(), "mygame")
 	writeFiles(t, game, map[string]string{".git/HEAD": "mine"})
 	if code, out := newShell(t, "GOPROXY=off", "GOMODCACHE="+t.TempDir()).overtime("new", game); code == exitDone ||
@@ -202,6 +205,9 @@ func TestNewWithTheNameOfAStandardPackage(t *testing.T) {
 }
 
 func TestNewFromAFolderOrGit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	source, err := filepath.Abs(root)
 	if err != nil {
 		t.Fatal(err)

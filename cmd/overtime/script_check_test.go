@@ -3,6 +3,9 @@ package main
 import "testing"
 
 func TestScriptIsTestedWithoutGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	dir := guessFolder(t)
 	runIn(t, dir, exitDone, "ok   game.test.ts", "test", "--ticks", "50")
 	runIn(t, dir, exitUsage, "--settings must be JSON", "test", "--settings", "goal=5")

@@ -25,6 +25,9 @@ func developGuess(t *testing.T, dir string) (*developed, *guesser) {
 }
 
 func TestScriptDevKeepsPlayers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	dir := guessFolder(t, append(fixedSecret, "m.low = n + 1", "m.low = n + rule.gap",
 		"const Match =", "import rule from './rules/gap.json';\nconst Match =")...)
 	putFiles(t, dir, "rules/gap.json", `{"gap": 1}`, "page/server.ts", "private",
@@ -114,6 +117,9 @@ func (d *debugger) OnMessage(_ *gws.Conn, m *gws.Message) {
 // A player outlasts a minute at a breakpoint, and also a save while the game stands there. Another program has the
 // debugger's usual port.
 func TestScriptDevBreakpoint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	dir := guessFolder(t, append(fixedSecret, "if (n < m.secret)", "debugger;\nif (n < m.secret)")...)
 	if taken, err := net.Listen("tcp", "127.0.0.1:9229"); err == nil {
 		defer taken.Close()

@@ -179,6 +179,9 @@ func TestScriptServesOnlyThePage(t *testing.T) {
 }
 
 func TestScriptMistakesOfUse(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	dir := guessFolder(t)
 	runIn(t, dir, exitUsage, "is not a built game: run overtime build", "serve", ".")
 	runIn(t, dir, exitUsage, "there is no such folder; overtime build writes it", "serve", "dist")
@@ -271,6 +274,9 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 }
 
 func TestScriptTypes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	dir := guessFolder(t,
 		"import { command,", "import { list, map, oneOf, optional, string, union, command,",
 		"const Match =", "const Suit = oneOf('red', 'blue');\n"+

@@ -243,6 +243,9 @@ func TestScriptTwinsOutliveKillsAndDeploys(t *testing.T) {
 
 // A single durable node loses nothing when it stops, and only the last moments when it is killed.
 func TestScriptTwinsSurviveRestarts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
 	tryTwins(t, func(t *testing.T, w *twin, dir, exe string) {
 		u := newUpgrade(t, 1)
 		u.serveFolder(w.build(t, dir, 1), "--data", filepath.Join(dir, "data"), "--durable", "--gossip=", "--link=")

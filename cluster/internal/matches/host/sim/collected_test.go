@@ -193,12 +193,13 @@ func TestSimMatchesAreCollected(t *testing.T) {
 // wantMatchForgotten allows the match's id only in places that have another bound than forgetWithin.
 func (s *scene) wantMatchForgotten() {
 	wantForgotten(s.World, s.match,
-		"results.Store.recent",    // a fixed number of results
-		"results.file.diagnosed",  // a pointer into them
-		"durable.historian.turns", // for an hour
-		"storage.Sleep.failed",    // until the next failure
-		"inquiry.roster.passed",   // a fixed number of matches
-		"guard.Book.tombs",        // this and the following are swept when entries are added
+		"results.Store.recent",     // a fixed number of results
+		"results.file.diagnosed",   // a pointer into them
+		"durable.historian.turns",  // for an hour
+		"storage.Sleep.failed",     // until the next failure
+		"folder.Store.endedWorlds", // until the history expires
+		"inquiry.roster.passed",    // a fixed number of matches
+		"guard.Book.tombs",         // this and the following are swept when entries are added
 		"scheduler.Scheduler.held",
 		"scheduler.arrivals.at",
 	)

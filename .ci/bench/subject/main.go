@@ -123,6 +123,9 @@ func serve(cfg cluster.Config, config []byte) error {
 	if err := json.Unmarshal(config, &cfg); err != nil {
 		return err
 	}
+	if cfg.Data == "" && cfg.Store == "" { // not every game that it serves is measured with a store
+		cfg.Store = "off"
+	}
 	n, err := cluster.Start(cfg)
 	if err != nil {
 		return err

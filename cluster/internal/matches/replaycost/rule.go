@@ -77,7 +77,7 @@ type Rule struct {
 
 	// The row of windows with expensive logic.
 	windows   int
-	logic     time.Duration // of a tick, in the cheapest
+	logic     time.Duration // of a tick, in the cheapest after the first
 	firstSize int           // of the state after the first
 
 	// The differences of this attempt.
@@ -124,7 +124,10 @@ func (r *Rule) endWindow(size int) {
 		return
 	}
 	if r.windows++; r.windows == 1 {
-		r.logic, r.firstSize = logic, size
+		r.firstSize = size
+	}
+	if r.windows <= 2 { // the logic may have begun in the middle of the first window, which then looks too cheap
+		r.logic = logic
 	}
 	r.logic = min(r.logic, logic)
 	growth := float64(max(0, size-r.firstSize)) / float64(r.windows*r.window) * float64(r.ticksIn(growthHorizon))

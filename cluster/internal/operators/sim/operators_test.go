@@ -193,6 +193,9 @@ func TestSimTheTrailDelaysLittleAndWaitsForTheStore(t *testing.T) {
 }
 
 func TestSimReadingTheTrailInAnOutageDisplacesNoChange(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w, m := open(sim, journal.Latest())
 		n, pause := w.other(m), "POST /v1/matches/"+m.ID+"/pause"

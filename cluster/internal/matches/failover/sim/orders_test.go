@@ -224,6 +224,9 @@ func TestSimOrdersDuringMoves(t *testing.T) {
 
 // What was answered is not lost either when owners die or stand still.
 func TestSimOrdersDuringFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		notes := withNotes(w)
 		w.Grow(6)

@@ -107,6 +107,9 @@ func TestSimCrashAtEveryMessageOfTheReturn(t *testing.T) {
 
 // No owner switches again, even if the state is small once more.
 func TestSimReturnIsForGood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(w *simtest.World) {
 		step := returnStep()
 		step.nodes = 5

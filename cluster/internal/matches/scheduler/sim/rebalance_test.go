@@ -83,6 +83,9 @@ func TestSimLoadEvensOutAfterADeploy(t *testing.T) {
 
 // While the load evens out after a failover, and over new nodes, no match has its state in one zone only.
 func TestSimRebalancingKeepsZonesApart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		growZones(w, "abc")
 		fill(w, 15)
@@ -104,6 +107,9 @@ func TestSimRebalancingKeepsZonesApart(t *testing.T) {
 }
 
 func TestSimRebalancingLeavesOutUnsuitableNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		w.Grow(3)
 		fill(w, 12)

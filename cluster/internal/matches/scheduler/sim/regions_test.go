@@ -168,6 +168,9 @@ func TestSimRegionsSpillOver(t *testing.T) {
 }
 
 func TestSimRegionIsLost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, each := range []int{1, 3} {
 		t.Run(fmt.Sprint(each, " each"), func(t *testing.T) {
 			simtest.Seeds(t, 1, func(w *simtest.World) {

@@ -78,6 +78,9 @@ func TestSimZones(t *testing.T) {
 
 // The new node becomes the witness of every match, in the standby's zone, and then takes its share of the matches.
 func TestSimRebalancingKeepsStateInTwoZones(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		growZones(w, "ab")
 		for range 9 {

@@ -17,6 +17,9 @@ import (
 // of a small island, however long that lasts, nor one that starts there and knows of no other nodes than those. Nor do
 // they declare it lost, which would end it afterwards.
 func TestSimIsland(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		w.Grow(5)
 		m := w.Create(w.AnyNode(w.Rand), 0)

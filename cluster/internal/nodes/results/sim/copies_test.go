@@ -130,6 +130,9 @@ func listed(w *simtest.World, at *simtest.Node, match string) error {
 // A result whose node dies while the receiver is away is delivered by another one, and so is it when that one dies too.
 // Until then it is listed, once.
 func TestSimResultOutlivesItsNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	withHook(t, 1, 5, func(w *simtest.World, h *simHook) {
 		h.set(true)
 		m := w.Create(w.Nodes[0], 0)
@@ -174,6 +177,9 @@ func TestSimResultOutlivesItsNodes(t *testing.T) {
 // Whenever the owner dies around the end of a match, the match goes on or its result arrives; what was answered stays.
 // Without faults every result arrives once.
 func TestSimResultOfAMatchWhoseNodeDiesWithIt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for seed := range uint64(6) {
 		withHook(t, seed, 4, func(w *simtest.World, h *simHook) {
 			var ends sync.WaitGroup

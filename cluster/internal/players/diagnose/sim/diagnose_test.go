@@ -68,6 +68,9 @@ func playersOf(w *simtest.World, match string) (ids []string) {
 }
 
 func TestSimEachLagHasItsCause(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(w *simtest.World) {
 		var slowTick atomic.Uint32
 		w.Change = func(c *cluster.Config) {
@@ -225,6 +228,9 @@ func TestSimDiagnosticsOutlastAnOutageAndAllNodes(t *testing.T) {
 }
 
 func TestSimDeletionReachesAllDiagnostics(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w := open(sim, 3)
 		stored := play(w, 2)

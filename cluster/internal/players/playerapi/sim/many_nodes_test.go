@@ -112,6 +112,9 @@ func TestSimWhereaboutsWhileAMatchMoves(t *testing.T) {
 
 // While a node gathers its records, its new matches and rooms are found at once, and without asking all nodes.
 func TestSimNewMatchesAmongManyNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		w.Conditions.Delay = 0 // a code is tried 3 ms after its room was created
 		w.Grow(10)
@@ -194,6 +197,9 @@ func TestSimSavesAmongManyNodes(t *testing.T) {
 
 // The map of a match is fetched from a node that has it, and no other node is asked.
 func TestSimMapsAmongManyNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.Games[0].Static = func(game.Setup) []byte { return []byte("walls") } }
 		w.Grow(10)

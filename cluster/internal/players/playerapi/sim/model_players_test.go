@@ -142,6 +142,9 @@ func TestSimPlayerScripts(t *testing.T) {
 }
 
 func TestSimLargeSaves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	script := "updateSave 0 0; updateSave 1 0; quickplay 0 0; quickplay 1 0; save 1 0; " +
 		"restart 0 1; restart 1 1; restart 2 1; restart 0 0; save 0 0; leave 0 0; updateSave 0 0; quickplay 0 0"
 	large := func(r *playersRun) { r.padding = strings.Repeat("x", 10_000) }

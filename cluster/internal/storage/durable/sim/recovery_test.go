@@ -102,6 +102,9 @@ func TestSimOwnerAfterTwoCrashes(t *testing.T) {
 }
 
 func TestSimStopAfterAHungNodeParks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	durableCluster(t, func(w *simtest.DiskWorld, nodes []*simtest.Node) {
 		w.Pause(nodes[2], true)
 		time.Sleep(2 * time.Second)
@@ -469,6 +472,9 @@ func TestSimSlowSyncStillWaitsForWrites(t *testing.T) {
 
 // A state that was given up stays put while the folder is away on which the match was parked much later.
 func TestSimGivenUpStateDoesNotOvertakeAParkedOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	durableCluster(t, func(w *simtest.DiskWorld, _ []*simtest.Node) {
 		m := w.Matches[0]
 		owner := w.Hosts(m)[0]

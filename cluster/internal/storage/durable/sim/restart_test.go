@@ -62,6 +62,9 @@ func TestSimDurableRestarts(t *testing.T) {
 
 // A file that has lost its end puts the server behind its clients. They play on, and their commands are answered.
 func TestSimDurablePowerLoss(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.SingleNode(t, 2, func(w *simtest.DiskWorld) {
 		n := w.Boot("")
 		m := w.Create(n, 3)

@@ -235,6 +235,9 @@ func (w *fairWorld) checkTokens(run tokenRun) {
 
 // Each run has every kind of fault, in a random order.
 func TestSimEveryGrantTakesEffectOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := openFair(sim, 3, true, nil)
 		w.checkTokens(w.sendTokens(func(players []*fairgoer) {
@@ -261,6 +264,9 @@ func TestSimEveryGrantTakesEffectOnce(t *testing.T) {
 }
 
 func TestSimGrantsOnOneNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(sim *simtest.World) {
 		w := openFair(sim, 1, true, func(c *cluster.Config) { c.Durable = true })
 		w.checkTokens(w.sendTokens(func([]*fairgoer) {

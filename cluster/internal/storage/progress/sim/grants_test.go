@@ -88,6 +88,9 @@ func TestSimGrantTakesAtMostTwiceAsLongAsAnAnswer(t *testing.T) {
 }
 
 func TestSimGrantsWaitInOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	onFairs(t, nil, func(w *fairWorld) {
 		_, sender := w.Stay("gb", "fair", "north")
 		_, cellar := w.Stay("ga", "cellar", "north")
@@ -154,6 +157,9 @@ func TestSimAServiceGivesAfterItsWorldIsDeleted(t *testing.T) {
 }
 
 func TestSimBacklogIsDeliveredOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	onFairs(t, nil, func(w *fairWorld) {
 		_, sender := w.Stay("ga", "cellar", "north") // which accepts no grants
 		_, receiver := w.Stay("gb", "cellar", "north")
@@ -192,6 +198,9 @@ func TestSimBacklogIsDeliveredOnce(t *testing.T) {
 
 // The database loses that a grant is settled, and the player has gone on to a game that keeps no receipts.
 func TestSimGrantOutlivesARewindInAGameWithoutGrants(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	onFairs(t, nil, func(w *fairWorld) {
 		w.Stay("ga", "cellar", "south")
 		token := w.give("ga")
@@ -265,6 +274,9 @@ func (w *fairWorld) wantEnd(p *simtest.Player, within time.Duration) {
 }
 
 func TestSimDeletionEndsSessionsAndRunsTheHook(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	var runs atomic.Int32
 	hook := func(c *cluster.Config) {
 		c.OnDelete = func(ctx context.Context, n *cluster.Node, ids []string) error {
@@ -348,6 +360,9 @@ func TestSimDeletedPlayerWaitsForTheHook(t *testing.T) {
 }
 
 func TestSimFailingHookNeitherLocksOutNorErasesANewWorld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	var runs atomic.Int32
 	hook := func(c *cluster.Config) {
 		c.OnDelete = func(ctx context.Context, n *cluster.Node, ids []string) error {

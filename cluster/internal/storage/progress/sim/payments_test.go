@@ -101,6 +101,9 @@ func neverIdle(*fair) uint32 { return 1 }
 
 // A player with two tabs pays in the first, which is refused while the second has their save.
 func TestSimPaymentStandsOrFallsWithItsGrant(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, style := range []string{"named", "refund"} {
 		for _, c := range []struct {
 			steps []string
@@ -234,6 +237,9 @@ func TestSimGrantOutlivesItsMatchAndItsNode(t *testing.T) {
 }
 
 func TestSimLedgerThatExceedsACallOutlivesItsNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w := openStall(sim, 3, "bulky to gb")
 		_, v := w.Stay("ga", "stall", "north")

@@ -11,6 +11,9 @@ import (
 )
 
 func TestSimRefusedGrantIsRefundedOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	pay := func(w *fairWorld, v *simtest.Visitor) { askFair(w, v, payStall, struct{}{}) }
 	for name, play := range map[string]func(*fairWorld, *simtest.Visitor){
 		"running": pay,

@@ -188,6 +188,9 @@ func TestSimWorldUnseatsAPlayerWhoseSaveIsTaken(t *testing.T) {
 
 // The total of the gold changes only by what the database has lost of players who had left.
 func TestSimGoldThroughRewinds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		w.Games = []game.Def{simtest.RealmRules(true).Game()}
 		w.Redeploy(time.Second)

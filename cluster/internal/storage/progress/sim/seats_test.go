@@ -263,6 +263,9 @@ func TestSimOneOfSimultaneousEntriesGetsTheSave(t *testing.T) {
 }
 
 func TestSimTurnBasedSeatYieldsItsSave(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, other := range []string{"live", "mail", "town"} {
 		atTables(t, 0, oneAndThree, func(w tables) {
 			first, bob := w.open("ga", "mail", "north"), w.open("gb", "mail", "north")
@@ -289,6 +292,9 @@ func TestSimTurnBasedSeatYieldsItsSave(t *testing.T) {
 }
 
 func TestSimTransferReturnsTheSaveToAYieldedSeat(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, from := range []string{"live", "town"} {
 		atTables(t, 0, oneAndThree, func(w tables) {
 			w.open("ga", "mail", "north")
@@ -325,6 +331,9 @@ func TestSimEntryWaitsForASlowPurchase(t *testing.T) {
 }
 
 func TestSimOldTabThatMissesItsRemovalStaysOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, format := range []journal.Format{journal.Previous, 0} {
 		atTables(t, format, oneAndThree, func(w tables) {
 			first := w.open("ga", "live", "north")
@@ -383,6 +392,9 @@ func TestSimPausedMatchKeepsItsPlayer(t *testing.T) {
 }
 
 func TestSimSleepingMatchYieldsWithoutWaking(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, c := range []struct {
 		other       string
 		stays       bool
@@ -453,6 +465,9 @@ func TestSimEntryDoesNotMakeALeaver(t *testing.T) {
 }
 
 func TestSimHolderFailsOverDuringAnEntry(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, game := range []string{"live", "mail"} {
 		for _, after := range []time.Duration{0, 150 * time.Millisecond, 300 * time.Millisecond, 2 * time.Second} {
 			atTables(t, 0, []int{3}, func(w tables) {

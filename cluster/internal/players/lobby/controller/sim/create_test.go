@@ -127,6 +127,9 @@ var massacre = simtest.Fault{Name: "massacre", Do: func(w *simtest.World) func()
 
 // TestSimCreateOnce: concurrent creations with a key, through all nodes, make one match, whatever breaks.
 func TestSimCreateOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 2, func(w *simtest.World) { createOnce(w, 20*time.Second) })
 }
 
@@ -145,6 +148,9 @@ func TestSimCreateOnceInRuins(t *testing.T) {
 // A key makes no other match once its own has died with most of five nodes, also when the others took their records for
 // those of a split, and new nodes have come. Other keys make matches again.
 func TestSimKeyOfAMatchThatDiedWithMostNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Run(t, 1, func(w *simtest.World) {
 		w.Grow(5)
 		time.Sleep(simtest.FreshFor)

@@ -11,6 +11,9 @@ import (
 
 // A crowd of hosts waits, and their friends come only after the seats of a new room are no longer kept.
 func TestSimLateFriendsCompleteTheirGroups(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	simtest.Seeds(t, 1, func(w *simtest.World) {
 		c := newCrowd(w, 100, func(c *cluster.Config) {
 			c.MaxPlayers, c.Games[0].Seats = 16, 4

@@ -393,6 +393,9 @@ func TestSimLineSavesSeatsForALargeMatch(t *testing.T) {
 }
 
 func TestSimLineGivesABackendItsTurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for name, x := range map[string]struct{ key, body string }{
 		"plain": {"", "{}"}, "key": {"k", "{}"}, "name": {"", `{"name":"town"}`},
 	} {

@@ -13,6 +13,9 @@ import (
 // How long two players wait for a match, and a caller for the match of a new key, after something happened to nodes
 // with the lobby.
 func TestSimLobbyOutlivesNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	kill := func(count int) func(w *simtest.World) {
 		return func(w *simtest.World) {
 			for _, n := range byRole(w)[:count] {

@@ -98,6 +98,9 @@ func TestSimPartyWithRolesMeetsABackendsParty(t *testing.T) {
 }
 
 func TestSimLeaversWait(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	onOneAndThree(t, `"size":2,"backfill":false,"leaver_wait":["20s","5m"]`, func(v *venue) {
 		ann := v.person("gann")
 		duel := func(mine, theirs *search) (leave, hangUp func()) {

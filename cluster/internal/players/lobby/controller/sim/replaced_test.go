@@ -34,6 +34,9 @@ func (v *venue) replace(slow *person, round int) (client.Place, *search) {
 }
 
 func TestSimSlowLoaderGetsNoWaitButIsIsolated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
 	for _, teams := range []string{"", `,"teams":2`} {
 		onOneAndThree(t, `"size":2,"leaver_wait":["5m"]`+teams, func(v *venue) {
 			time.Sleep(peers.SettleAfter + 2*time.Second) // until a new cluster knows its format

@@ -102,10 +102,10 @@ func (h *Harness) Drop(number uint32) {
 	}
 }
 
-// Return connects a player, with anew as a client that has been reloaded.
-func (h *Harness) Return(number uint32, anew bool) {
+// Return connects a player. reloaded says that their client has started over.
+func (h *Harness) Return(number uint32, reloaded bool) {
 	if s := h.seat(number); s != nil {
-		h.plan.returns(s, anew)
+		h.plan.returns(s, reloaded)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // This file runs a tick again without the handlers that have changed something and then refused. cause.Requests says
-// which those are. Each run of a search judges them anew, because they depend on the events that it skips.
+// which those are. Each run of a search judges them again, because they depend on the events that it skips.
 
 // errDoubted ends a run in which a refusal may have changed something.
 var errDoubted = errors.New("a refused request may have changed the match")

@@ -194,6 +194,8 @@ func TestMistakesInTypes(t *testing.T) {
 		"o.union('U', {}, { a: { asOf: o.time } })":              "U.asOf",
 		"o.union('U', {}, { a: o.int32 })":                       "must be a struct",
 		"class extends o.struct('C', { x: o.int32 }) { x() {} }": "C.x is a field, and also a method",
+		"o.nothing.extend({ x: o.int32 })":                       "as in Nothing.extend('Player', { ... })",
+		"o.struct('A', {x: o.bool}).extend('B', {x: o.bool})":    "B.x is a field of A already",
 		"o.collection(o.float, o.int32)":                         "integers or strings",
 		"o.collection(o.int8, o.int8)":                           "M.f: collection can only be part of a match's state",
 	} {

@@ -14,6 +14,8 @@ export interface Shape {
   readonly variants?: ReadonlyMap<string, Shape>;
   /** That extends a struct. @internal */
   readonly class?: Function | undefined;
+  /** Of the type on which `extend` was called. Its fields are the first of this struct. @internal */
+  readonly base?: Shape | undefined;
   /** Returns a new value. @internal */
   make(fields?: object): unknown;
   /** Of a struct. It sets who is told for all structs of the game. @internal */
@@ -55,10 +57,42 @@ export interface Factory<T> extends Type<T> {
 }
 
 /** A type that a class can extend; see {@link struct}. */
-export interface Struct<T> extends Factory<T> {
+export interface Struct<T> extends Factory<T>, Extensible {
   /** The fields that are not given are zero, empty or `null`. */
   new (fields?: Partial<T>): T;
 }
+
+/** What a struct has, and a class that extends one. */
+export interface Extensible {
+  /**
+   * Returns a struct with another name, and with further fields. That of a class is a subclass, with its methods and
+   * its constructor:
+   *
+   *     class Rat extends Entity.extend('Rat', { hp: int32.show('all') }) { ... }
+   */
+  extend<Self extends AnyType, F extends Record<string, AnyType>>(
+    this: Self,
+    name: string,
+    fields: F,
+  ): Self extends (fields?: never) => unknown ? Struct<Of<Self> & Values<F>> : Subclass<Self, F>;
+}
+
+/** The class `Base` with the further fields `F`. */
+export type Subclass<Base, F> = Omit<Base, 'prototype'> & Constructor<Of<Base> & Values<F>, Base, F>;
+
+/** Is the constructor of `Base`. If that takes some of its fields, as a struct's does, it takes those of `F` too. */
+export interface Constructor<T, Base, F> {
+  /** For the compiler. */
+  readonly prototype: T;
+  new (...parameters: Base extends abstract new (...all: infer P) => infer B ? Widened<P, B, F> : never): T;
+}
+
+type Widened<P, B, F> = { [I in keyof P]: WithFields<P[I], B, F> };
+
+// The test is in a mapped type, which the compiler reads later: `X` may be the very class that is being declared.
+type WithFields<X, B, F> = X extends object ? X & { [K in keyof F as IfPartial<X, B, K>]?: Of<F[K]> } : X;
+
+type IfPartial<X, B, K> = keyof X extends keyof B ? (object extends X ? K : never) : never;
 
 /** The TypeScript type of a declared one, as in `type Player = Of<typeof Player>`. */
 export type Of<X> = X extends { readonly prototype: infer T } ? T : never;
@@ -146,24 +180,55 @@ export function optional<T>(of: Type<T>): Factory<T | null> {
  *
  * A class can extend it with methods and getters, and is then a type itself. Handlers get instances of that class,
  * which are made without its constructor. So all its data must be declared here, and it cannot have `#private` members.
+ * For a subclass with further fields, see {@link Extensible.extend}.
  */
 export function struct<F extends Record<string, AnyType>>(
   name: string,
   fields: F,
 ): Struct<{ [K in keyof F]: Of<F[K]> }> {
-  if (typeof name !== 'string') throw new TypeError("a struct has a name first, as in struct('Player', { ... })");
+  return structType(name, entriesOf(name, fields, 'struct')) as never;
+}
+
+type FieldList = NonNullable<Shape['fields']>;
+
+function entriesOf(name: string, fields: Record<string, AnyType>, call: string): FieldList {
+  if (typeof name !== 'string' || typeof fields !== 'object' || fields === null) {
+    throw new TypeError(`a struct has a name first, and then its fields, as in ${call}('Player', { ... })`);
+  }
   const entries = Object.entries(fields);
   for (const [key, field] of entries) shapeOf(field, `${name}.${key}`);
+  return entries;
+}
+
+function structType(name: string, fields: FieldList, base?: Shape): AnyType {
   function Base(this: object, given?: object): object {
-    return fill(name, new.target ? this : {}, entries, given);
+    const shape = (new.target as Partial<AnyType> | undefined)?.shape ?? plain; // a subclass may have more fields
+    return fill(shape.name, new.target ? this : {}, shape.fields!, given);
   }
   Base.prototype = Object.prototype;
-  const shapes = new WeakMap<object, Shape>([[Base, structShape(name, entries)]]); // by class
+  const plain = structShape(name, fields, undefined, base);
+  return withShapes(Object.assign(Base, { tags: {}, extend }, tagMethods), plain);
+}
+
+/** Gives a struct its shape, and each class that extends it one of its own. */
+function withShapes(declared: Function, own: Shape): AnyType {
+  const shapes = new WeakMap<object, Shape>([[declared, own]]);
   function get(this: Function): Shape {
-    if (!shapes.has(this)) shapes.set(this, structShape(name, entries, this));
+    if (!shapes.has(this)) shapes.set(this, structShape(own.name, own.fields!, this, own.base));
     return shapes.get(this)!;
   }
-  return Object.defineProperty(Object.assign(Base, { tags: {} }, tagMethods), 'shape', { get }) as never;
+  return Object.defineProperty(declared, 'shape', { get }) as never;
+}
+
+function extend(this: AnyType & (new () => object), name: string, more: Record<string, AnyType>): AnyType {
+  const base = this.shape;
+  const added = entriesOf(name, more, `${base.name}.extend`);
+  const twice = added.find(([key]) => base.fields!.some(([inherited]) => inherited === key));
+  if (twice) throw new TypeError(`${name}.${twice[0]} is a field of ${base.name} already; declare it only there`);
+  const fields = [...base.fields!, ...added];
+  if (!base.class) return structType(name, fields, base);
+  const subclass = Object.defineProperty(class extends this {}, 'name', { value: name });
+  return withShapes(subclass, structShape(name, fields, subclass, base));
 }
 
 /** The argument of a command that needs none. */

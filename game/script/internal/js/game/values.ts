@@ -55,13 +55,13 @@ export function fill(name: string, value: object, fields: FieldList, given: obje
 const blank = (of: Shape['class']): Members => (of ? Object.create(of.prototype) : {});
 
 /** Returns the shape of a struct, whose values may be instances of a class. @internal */
-export function structShape(name: string, fields: FieldList, of?: Shape['class']): Shape {
+export function structShape(name: string, fields: FieldList, of?: Shape['class'], base?: Shape): Shape {
   for (let owner = of?.prototype; owner && owner !== Object.prototype; owner = Object.getPrototypeOf(owner)) {
     const twice = fields.find(([key]) => Object.hasOwn(owner, key));
     if (twice) throw new TypeError(`${name}.${twice[0]} is a field, and also a method or a getter; rename one`);
   }
   const make = (given?: object): object => fill(name, blank(of), fields, given);
-  return { kind: 'struct', name, fields, class: of, make, watchFields };
+  return { kind: 'struct', name, fields, class: of, base, make, watchFields };
 }
 
 /** Throws if a value of a class has more than would come back in the next tick. @internal */

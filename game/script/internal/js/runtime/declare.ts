@@ -221,6 +221,7 @@ export class Program {
       grants: this.grants.map(({ name }) => name),
       types: this.shapes.map((shape) => ({
         ...shape,
+        base: undefined,
         key: inner(shape?.key),
         elem: inner(shape?.elem),
         marked: shape && this.marked.has(shape),

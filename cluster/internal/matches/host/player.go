@@ -35,6 +35,8 @@ type PlayerQuery struct {
 
 	Awaiting string `json:"awaiting,omitempty"` // a save name; see Host.AwaitAnswers
 
+	Online []string `json:"online,omitempty"` // any players, whose connections are wanted; Player may then be ""
+
 	Moving string `json:"moving,omitempty"` // the node fails with vocab.ErrMoved until this match has come to it
 
 	StoreTimeout time.Duration `json:"-"` // after which Seats does without the store's sleeping matches; 0: its own
@@ -55,6 +57,9 @@ type Whereabouts struct {
 	Partial bool          `json:"partial,omitempty"` // a node or the store did not answer, or a list was cut
 
 	Awaiting bool `json:"awaiting,omitempty"`
+
+	// Online has no order, and may have repeats. In one node's answer, nil says that its release cannot tell.
+	Online []Connection `json:"online,omitzero"`
 
 	Moving []string `json:"moving,omitempty"` // in one node's answer: see Host.noteDeparture
 }
@@ -88,14 +93,15 @@ func (w *Whereabouts) OpenSeats(game string) (matches []string) {
 
 // Whereabouts finds out where a player is. It wakes no match.
 func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts) {
-	if !q.Seats && !q.Inbound && q.Endings == nil && q.Awaiting == "" {
+	if !q.Seats && !q.Inbound && q.Endings == nil && q.Awaiting == "" && len(q.Online) == 0 {
 		return all
 	}
 	ask := func(ctx context.Context, node string, _ []string) (Whereabouts, error) {
 		return h.askNode(ctx, node, q)
 	}
-	incomplete := q.Seats && h.cfg.Router.Incomplete() // a node that comes back from now on may not be asked
-	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.cfg.Players.IDs(q.Player), ask)
+	incomplete := func() bool { return (q.Seats || len(q.Online) > 0) && h.cfg.Router.Incomplete() }
+	wasIncomplete := incomplete() // a node that comes back from now on may not be asked
+	parts, silent := locator.Ask(ctx, h.cfg.Locator, h.subjects(q), ask)
 	for _, match := range inTransit(parts) {
 		parts = append(parts, h.askNewOwner(ctx, match, q))
 	}
@@ -109,15 +115,28 @@ func (h *Host) Whereabouts(ctx context.Context, q PlayerQuery) (all Whereabouts)
 		parts = append(parts, Whereabouts{Seats: asleep, Partial: err != nil})
 	}
 	all = merge(parts)
-	all.Partial = all.Partial || len(silent) > 0 || incomplete || q.Seats && h.cfg.Router.Incomplete()
+	all.Partial = all.Partial || len(silent) > 0 || wasIncomplete || incomplete()
 	all.Endings = slices.DeleteFunc(all.Endings, func(own results.Own) bool {
 		return h.cfg.Router.TurnedUp(own.Match, own.Rank)
 	})
 	return all
 }
 
+// subjects returns all ids of the players whom a query is about.
+func (h *Host) subjects(q PlayerQuery) (ids []string) {
+	if q.Player != "" {
+		ids = h.cfg.Players.IDs(q.Player)
+	}
+	for _, player := range q.Online {
+		ids = append(ids, h.cfg.Players.IDs(player)...)
+	}
+	return ids
+}
+
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
-	return peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
+	got, err := peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
+	got.Partial = got.Partial || err == nil && len(q.Online) > 0 && got.Online == nil
+	return got, err
 }
 
 // inTransit returns the matches that have left a node, and in which no answer has a seat.
@@ -128,6 +147,9 @@ func inTransit(parts []Whereabouts) (matches []string) {
 	for _, part := range parts {
 		for _, seat := range part.Seats {
 			matches = slices.DeleteFunc(matches, func(match string) bool { return match == seat.Match })
+		}
+		for _, c := range part.Online {
+			matches = slices.DeleteFunc(matches, func(match string) bool { return match == c.Match })
 		}
 	}
 	slices.Sort(matches)
@@ -151,6 +173,7 @@ func merge(parts []Whereabouts) (all Whereabouts) {
 	for _, part := range parts {
 		all.Seats, all.Inbound = append(all.Seats, part.Seats...), append(all.Inbound, part.Inbound...)
 		all.Partial, all.Awaiting = all.Partial || part.Partial, all.Awaiting || part.Awaiting
+		all.Online = append(all.Online, part.Online...)
 		for _, own := range part.Endings {
 			i, seen := at[own.Match]
 			if !seen {
@@ -196,8 +219,11 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 		list, more := h.endings(ids, q.Endings)
 		out.Endings, out.Partial = list, out.Partial || more
 	}
-	if q.Seats || q.Inbound { // last, because a match is noted there before it stops
-		for _, id := range ids {
+	if len(q.Online) > 0 {
+		out.Online = h.connectionsOf(q.Online)
+	}
+	if q.Seats || q.Inbound || len(q.Online) > 0 { // last, because a match is noted there before it stops
+		for _, id := range h.subjects(q) {
 			out.Moving = append(out.Moving, h.departed.of(id)...)
 		}
 	}

@@ -66,6 +66,7 @@ var nodeMethods = map[string]nodeMethod{
 	"who": method(who), "create": method(create), "place": method(place), "replayLink": method(replayLink),
 	"lookup": method(lookup), "deleteWorld": method(deleteWorld), "invoke": method(invoke), "give": method(give),
 	"readSave": method(readSave), "updateSave": method(updateSave),
+	"presence": method(presence), "online": method(online),
 	"addPoints": method(points((*cluster.Node).AddPoints)), "bestPoints": method(points((*cluster.Node).BestPoints)),
 }
 
@@ -160,6 +161,14 @@ func lookup(ctx context.Context, n *cluster.Node, q named) (any, error) {
 
 func deleteWorld(ctx context.Context, n *cluster.Node, q named) (any, error) {
 	return nil, n.DeleteWorld(ctx, q.Game, q.Name)
+}
+
+func presence(ctx context.Context, n *cluster.Node, q struct{ IDs []string }) (any, error) {
+	return n.Presence(ctx, q.IDs...)
+}
+
+func online(ctx context.Context, n *cluster.Node, q cluster.OnlineQuery) (any, error) {
+	return n.Online(ctx, q)
 }
 
 // gameError is the error of a method that has run.

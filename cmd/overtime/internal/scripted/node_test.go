@@ -75,6 +75,10 @@ func TestAHonoAppUsesItsNode(t *testing.T) {
 	t.Cleanup(playing.Wait)
 	eventually(t, "the guest", func() bool { return strings.Contains(as("GET", "/guestbook").text, first.Player) })
 	as("POST", "/shop/potion").want(t, 409, "save-held")
+	as("GET", "/players/"+first.Player).want(t, 200, "in town")
+	as("GET", "/players/nobody").want(t, 200, "offline")
+	as("GET", "/online").want(t, 200, fmt.Sprintf(`"matches":[{"id":%q,"game":"inn","name":"town"}]`, place.Match))
+	as("GET", "/online?after="+first.Player).want(t, 200, `{"players":[],"partial":false}`)
 
 	pay("1", 1000, "guessed").want(t, 400, "wrong signature")
 	pay("1", 310, "sesame").want(t, 204, "")

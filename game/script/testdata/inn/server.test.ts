@@ -39,3 +39,22 @@ test('routes create matches, and call into them', async () => {
   c.step();
   assert.deepEqual(await (await web.fetch('/guestbook')).json(), ['ada']);
 });
+
+test('routes see who is online', async () => {
+  const c = cluster(inn);
+  const web = routes(server, c);
+  c.enter(inn, { id: 'cy' }, { name: 'town' });
+  c.enter(inn, { id: 'ada', name: 'Ada' }, { name: 'cellar' });
+  const away = c.enter(inn, { id: 'bob' }, { name: 'town' });
+  c.step();
+  away.sim.drop(away.player);
+  c.step();
+  assert.equal(await (await web.fetch('/players/cy')).text(), 'in town');
+  assert.equal(await (await web.fetch('/players/bob')).text(), 'offline');
+  const ada = { id: 'ada', name: 'Ada', matches: [{ id: '1', game: 'inn', name: 'cellar' }] };
+  assert.deepEqual(await node.online({ limit: 1 }), { players: [ada], next: 'ada', partial: false });
+  const rest = await node.online({ limit: 1, after: 'ada' });
+  assert.deepEqual([rest.players.map((p) => p.id), rest.next], [['cy'], undefined]);
+  await assert.rejects(node.online({ game: 'in' }), { code: 'unknown-game' });
+  await assert.rejects(node.online({ limit: 1001 }), { code: 'invalid' });
+});

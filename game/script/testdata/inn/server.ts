@@ -28,6 +28,13 @@ app.get('/guestbook', async (c) => {
   return c.json(town ? await node.invoke(town, guestbook, {}) : []);
 });
 
+app.get('/online', async (c) => c.json(await node.online({ game: 'inn', after: c.req.query('after') })));
+
+app.get('/players/:id', async (c) => {
+  const { players: [player] } = await node.presence([c.req.param('id')]);
+  return c.text(player ? `in ${player.matches[0]!.name}` : 'offline');
+});
+
 app.post('/payments', async (c) => {
   const body = Buffer.from(await c.req.arrayBuffer());
   const expected = createHmac('sha256', process.env.PAYMENT_SECRET!).update(body).digest();

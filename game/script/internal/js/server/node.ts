@@ -77,6 +77,36 @@ export interface Place {
   readonly stable_id?: string;
 }
 
+/** Somebody who is connected to a match, and is neither a bot nor a spectator there. */
+export interface OnlinePlayer {
+  /** Identifies them across matches. */
+  readonly id: string;
+  /** The name to display, from the first of their matches. */
+  readonly name: string;
+  /** At least one. `name` is that of a named match or a world, and otherwise `''`. */
+  readonly matches: readonly { readonly id: string; readonly game: string; readonly name: string }[];
+}
+
+/** The answer of `node.presence`, or a page of `node.online`. */
+export interface OnlineList {
+  /** Those who are online. */
+  readonly players: OnlinePlayer[];
+  /** `after` for the following page, if there is one. */
+  readonly next?: string;
+  /** True if players may be missing, because a node does not respond or runs a release without presence. */
+  readonly partial: boolean;
+}
+
+/** Selects a page of `node.online`. */
+export interface OnlineQuery {
+  /** Only the matches of this game count. The default is all games. */
+  game?: string | undefined;
+  /** `next` of the previous page. */
+  after?: string | undefined;
+  /** The number of players, up to 1,000. The default is 100. */
+  limit?: number | undefined;
+}
+
 /** Why a method of {@link node} has failed. A route that does not catch it is answered as by `node.fail`. */
 export class NodeError extends Error {
   override readonly name = 'NodeError';
@@ -197,6 +227,18 @@ export const node = {
    */
   async deleteWorld(game: string, name: string): Promise<void> {
     await ask('deleteWorld', { game, name });
+  },
+
+  /** Returns those of up to 1,000 players who are online anywhere in the cluster, in the given order. */
+  async presence(ids: readonly string[]): Promise<OnlineList> {
+    if (!Array.isArray(ids)) throw new TypeError('presence takes an array of player ids');
+    return await ask('presence', { ids });
+  },
+
+  /** Returns a page of the players who are online in the whole cluster, by id. It may be a second old. */
+  async online(query: OnlineQuery = {}): Promise<OnlineList> {
+    if (typeof query !== 'object') throw new TypeError("online takes an object, such as { game: 'town' }");
+    return await ask('online', query);
   },
 
   /**

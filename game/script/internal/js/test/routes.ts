@@ -10,6 +10,7 @@ import { type Answer, problem } from '../server/link.ts';
 import { Refused } from './child.ts';
 import type { Cluster } from './cluster.ts';
 import { parse } from './games.ts';
+import { online, presence } from './presence.ts';
 import type { Sim } from './sim.ts';
 
 /** A request of a test. */
@@ -35,6 +36,7 @@ interface Fields {
   name: string;
   match: string;
   player: string;
+  ids: string[];
   board: string;
   points: number;
   key?: string;
@@ -128,6 +130,11 @@ export class Routes {
         const i = cluster.matches.findIndex((sim) => sim.gameName === q.game && sim.name === q.name && !sim.finished);
         return i < 0 ? '' : String(i);
       }
+      case 'presence':
+        return presence(cluster, q.ids);
+      case 'online':
+        if (q.game) this.game(q.game);
+        return online(cluster, q);
       case 'invoke': {
         const called = { name: q.name, argument: q.type, reply: q.reply } as Method<unknown, unknown>;
         return copierOf(q.reply).write(this.running(q.match).invoke(called, value()), 'the reply');
@@ -160,10 +167,14 @@ export class Routes {
     return first.value;
   }
 
-  private create({ game: name, name: matchName, settings }: Fields): string {
+  private game(name: string): Game<unknown> {
     const game = this.cluster.games.find(({ rules }) => !name || rules.def.name === name);
     if (!game) throw new Failed(400, 'unknown-game', `the cluster has no game ${name}`);
-    const sim = this.cluster.match(game, { name: matchName, settings: settings && JSON.parse(settings) });
+    return game;
+  }
+
+  private create({ game, name, settings }: Fields): string {
+    const sim = this.cluster.match(this.game(game), { name, settings: settings && JSON.parse(settings) });
     return String(this.cluster.matches.indexOf(sim as Sim<unknown>));
   }
 

@@ -127,6 +127,7 @@ func (m *Match) start() (err error) {
 		Replica: m.archive, Log: m.cfg.Log,
 		Empty: -1, // a page may take any time to enter; follow ends the match when all have left
 	}
+	hearItself(&cfg)
 	if m.cfg.Stored[matchEntry] != nil && !m.cfg.Fresh {
 		if m.match, m.Unloadable = m.resume(cfg); m.match != nil {
 			m.Continued = true

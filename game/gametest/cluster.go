@@ -11,12 +11,13 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// A Cluster runs several matches together, and delivers transfers, grants and players' saves between them. Create one
-// with [NewCluster].
+// A Cluster runs several matches together, and delivers transfers, grants, publications and players' saves between
+// them. Create one with [NewCluster].
 //
 // Each call of [Cluster.Step] advances every match by one tick, regardless of its tick rate. The clock advances by a
 // tick of the first game. If a transfer starts in one step, the sender gets its outcome in the next, and it arrives in
-// the step after that. Unlike on a server, the names of matches are not trimmed or normalized.
+// the step after that. A publication arrives in the next step. Unlike on a server, the names of matches are not trimmed
+// or normalized.
 type Cluster struct {
 	Games   []game.Def
 	Matches []*Sim // in the order of their creation, including those that have ended
@@ -39,6 +40,8 @@ type Cluster struct {
 	known    map[string]bool            // ids of the players who have entered
 	seats    map[*Sim]map[uint32]string // ids of the players whose saves each match has
 	accepted []accepted
+
+	deliveries []*loop.Delivery // for the next step
 }
 
 // A SaveKey identifies one player's save in Cluster.Saves.
@@ -93,6 +96,7 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	if err == nil {
 		s.Services = c.Services
 		s.store = func(number uint32) { c.store(s, number) }
+		s.carry = c.notePublication
 		s.SetTime(c.Now())
 		c.Matches, c.seats[s] = append(c.Matches, s), map[uint32]string{}
 	}
@@ -164,6 +168,7 @@ func (c *Cluster) Where(id string) (*Sim, uint32) {
 // ended is stepped only to receive its pending answers, outcomes and arrivals. There is no pause between rounds.
 func (c *Cluster) Step() {
 	c.steps++
+	c.carryPublications()
 	for _, s := range c.Matches {
 		if s.Ended && !s.harness.Over() && !s.harness.AwaitsSaves() {
 			if err := s.NextRound(); err != nil {

@@ -29,6 +29,9 @@ func (s *Sim) outputs() []output {
 	for i := len(s.Emitted) - 1; i >= 0 && s.Emitted[i].Tick == s.Tick; i-- {
 		list = append(list, newOutput("an event", s.Emitted[i].Name, s.Emitted[i].Data))
 	}
+	for _, p := range s.Published[min(s.earlierPublished, len(s.Published)):] {
+		list = append(list, newOutput("a publication", p.Topic+" "+p.Key, p.Data))
+	}
 	for _, c := range s.Calls {
 		if c.Tick == s.Tick {
 			list = append(list, newOutput("a call", c.Service, c.Request))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -18,6 +19,8 @@ type act struct {
 	err    error
 	time   game.Time // that is skipped
 	method string    // or the kind of an arrival
+
+	delivery *loop.Delivery
 }
 
 type actKind uint8
@@ -38,6 +41,7 @@ const (
 	actArrive
 	actSkipTime
 	actRename
+	actDeliver
 )
 
 func (a act) apply(s *Sim) {
@@ -68,6 +72,9 @@ func (a act) apply(s *Sim) {
 		}
 	case actInvoke:
 		s.harness.Invoke(a.method, a.data)
+	case actDeliver:
+		s.Hears()
+		_ = s.harness.Deliver(a.delivery) // else this run differs from the first
 	case actSettle:
 		if a.call < len(s.Transfers) {
 			s.Settle(a.call, a.err)
@@ -116,6 +123,7 @@ func (d *driver) drive(s *Sim) []act {
 	d.transfer(s)
 	d.people(s)
 	d.grant(s)
+	d.publish(s)
 	d.skipTime(s)
 	for _, p := range append([]game.Player(nil), s.Players...) {
 		if p.Online && !p.Spectator {

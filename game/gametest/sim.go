@@ -75,6 +75,9 @@ type Sim struct {
 	// BoardWrites holds all writes to leaderboards so far.
 	BoardWrites []game.BoardWrite
 
+	// Published holds all publications of the game so far; see structs.Topic.
+	Published []game.Publication
+
 	harness *loop.Harness
 	host    hosting.Host // of the harness
 
@@ -89,6 +92,9 @@ type Sim struct {
 	grants           uint64              // delivered so far
 	store            func(player uint32) // is told of each change of Saves
 	final            bool                // the match has ended with open calls to its services
+
+	carry            func(p game.Publication) // is told of each; may be nil
+	earlierPublished int                      // how many of Published are from before the last tick
 
 	// The running tick.
 	stepping     bool

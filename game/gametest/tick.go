@@ -78,6 +78,7 @@ func (s *Sim) runTick() {
 	s.showPlayers()
 	s.keepWrites()
 	s.show()
+	s.showPublished()
 	s.noteSenderless()
 	s.Collect()
 	s.checkTexts()

@@ -25,6 +25,8 @@ var firstFormats = [256]Format{
 	EventReserve: Format10, EventTurnedAway: Format10, game.EventRename: Format10,
 
 	EventYield: Format11, game.EventSave: Format11, EventOversized: Format11,
+
+	EventDelivery: Format12, EventThrottle: Format12,
 }
 
 // Allows reports whether an event of a kind may be written to a journal of this format. Readers must not check it:

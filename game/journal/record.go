@@ -112,7 +112,7 @@ const (
 	// and allows game.Def.LargePayloads.
 	Format11 Format = 11
 
-	// Format12 differs from Format11 in how a match is played.
+	// Format12 has topics, and differs from Format11 in how a match is played.
 	Format12 Format = 12
 )
 
@@ -191,6 +191,15 @@ const (
 	// EventOversized answers Player's command in Number, which is too long for this version of the game. Another
 	// version may have allowed it when the client accepted it.
 	EventOversized
+
+	// The following occur from Format12 on.
+
+	// EventDelivery brings a game.Publication. Data is its topic, its key and its data. The low 8 bits of Number have
+	// the length of the topic, and the others that of the key.
+	EventDelivery
+	// EventThrottle says that Player's commands may not publish in this tick. With Player 0, the match may not publish
+	// to the topic in Data.
+	EventThrottle
 )
 
 // Event is one event of a tick as it is journaled.

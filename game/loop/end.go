@@ -99,6 +99,7 @@ func (m *Match) close(text string, refusal Refusal) {
 		}
 	}
 	m.failReplies()
+	m.closeTopics()
 	m.closeTap()
 	m.sink.Over(m.outcome, text)
 	last := m.core

@@ -58,6 +58,7 @@ func NewHarness(def *game.Def, setup game.Setup, world HarnessGame) (*Harness, e
 	h.core = c
 	h.plan = &m.plan
 	m.tested = true
+	m.topics.asked = nil // so that the test is told what is wrong with the first answer
 	c.causes.Spend = nil // no test depends on the time that it takes
 	c.head.Seats, c.head.SeatHold = setup.Seats, math.MaxUint32
 	c.round, c.fresh = setup.Round, false
@@ -118,6 +119,7 @@ func (h *Harness) Step(inputs []journal.Inputs) {
 	rec := p.plan(m.items)
 	h.spare = rec.Events
 	rec.Events, rec.Inputs = append(queued, rec.Events...), inputs
+	m.planTopics(rec)
 	h.apply(rec)
 	for _, number := range arrived {
 		h.Return(number, true)
@@ -129,6 +131,7 @@ func (h *Harness) apply(rec *journal.Record) {
 	if !h.m.apply(rec) || h.m.failure.halted {
 		panic(h.m.failure.why)
 	}
+	h.m.followTopics(rec)
 	h.plan.applied(nil)
 }
 

@@ -174,6 +174,11 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventTurnedAway:
 		c.contest.TurnAway(c.contestTick(), string(e.Data))
 		return nil
+	case journal.EventDelivery:
+		return c.noteDelivery(e)
+	case journal.EventThrottle:
+		c.noteThrottle(e)
+		return nil
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:

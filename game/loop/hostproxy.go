@@ -107,5 +107,13 @@ func (h HostProxy) NotePredicted(to game.Channel, msg []byte) {
 	hosting.Of(h.To()).NotePredicted(to, msg)
 }
 
+// Publish is for package structs.
+func (h HostProxy) Publish(p game.Publication, by hosting.Publisher) error {
+	return hosting.Of(h.To()).Publish(p, by)
+}
+
+// DropDelivery is for package structs.
+func (h HostProxy) DropDelivery(topic string, why error) { hosting.Of(h.To()).DropDelivery(topic, why) }
+
 // Causes is for package structs.
 func (h HostProxy) Causes() any { return hosting.Of(h.To()).Causes() }

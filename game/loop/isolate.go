@@ -325,6 +325,10 @@ func (m *Match) report() {
 			"tick", m.core.tick, "name", d.Name, "lost", loggedData(d.Lost))
 	}
 	m.reportViewpointPanic()
+	m.reportRemarks()
+}
+
+func (m *Match) reportRemarks() {
 	for _, r := range m.core.cur.remarks {
 		if !m.faults.once(r.kind) {
 			continue

@@ -93,7 +93,8 @@ func (m *Match) hasNews(rec *journal.Record) bool {
 		c.cur.ended || c.stopped || m.plan.owesAnswers() {
 		return true
 	}
-	if len(c.EmittedAfter(c.tick-1)) > 0 || c.changedOutbox() || c.pending.AwaitsStore() {
+	if len(c.EmittedAfter(c.tick-1)) > 0 || c.changedOutbox() || c.pending.AwaitsStore() ||
+		len(m.topics.unreleased) > 0 {
 		return true
 	}
 	return g != nil && (g.frame != nil || len(g.overtaken) > 0 || len(g.queue) > 0 || g.roster)

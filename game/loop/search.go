@@ -101,6 +101,7 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		func(id cause.ID) bool { return s.m.faults.recent[sourceOf(id)] },
 		// There are too few runs to tell the commands of others from a flood of runaways.
 		func(id cause.ID) bool { return id.Kind == cause.Command && id.Player == busiest && s.runaways > 0 },
+		func(id cause.ID) bool { return id.Kind == cause.Delivery },
 		func(id cause.ID) bool { return id.Kind == cause.Command },
 		// A game may panic because it is spared a leave or a join, so those are skipped last.
 		func(id cause.ID) bool { return id.Kind >= cause.Arrival },

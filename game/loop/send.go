@@ -37,6 +37,7 @@ func (m *Match) overtake() {
 func (m *Match) flush() (released uint32) {
 	released = m.publishReleased()
 	m.emit(released)
+	m.releasePublications(released)
 	m.sendReplies(released)
 	g := m.gate
 	if g == nil {

@@ -20,6 +20,7 @@ type Stats struct {
 	FailedSteps atomic.Uint64 // Steps that were undone
 
 	Notices noticeCounts // by the Kind of a Notice
+	Topics  TopicStats
 
 	Senderless atomic.Uint64 // results of Core.Senderless
 

@@ -12,6 +12,7 @@ const fewMatches = 8
 type tally struct {
 	ticks, dropped, quiet, messages, corrected        uint64
 	applied, merged, late, early, duplicate, commands uint64
+	delivered                                         uint64
 	duration, lateness, gate                          durations
 
 	due time.Duration // since the match's start
@@ -68,6 +69,7 @@ func (t *tally) addTo(s *Stats) {
 	addCount(&s.Corrected, t.corrected)
 	addCount(&s.Duplicate, t.duplicate)
 	addCount(&s.Commands, t.commands)
+	addCount(&s.Topics.Delivered, t.delivered)
 	t.duration.addTo(&s.Duration)
 	t.lateness.addTo(&s.Lateness)
 	t.gate.addTo(&s.Gate)

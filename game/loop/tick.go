@@ -36,13 +36,14 @@ type tickState struct {
 	roundEnded bool // a round that was running has
 	closed     bool // the match has begun to close; see finale.go
 	drained    bool // it has been closing or waiting in place of the game's own tick
-	between    bool // the game has run between rounds, and only for the events that wait for saves
+	between    bool // the game has run between rounds, and only for deliveries or events that wait for saves
 	moved      bool // somebody's team or name was changed
 	removed    []removal
 	departed   []*player // as they were when they were removed
 	effects    pending.Effects
 	contest    contest.Tick // see Core.contestTick
 	saves      saves.Tick   // see Core.savesTick
+	topics     topicTick
 
 	// Reliable messages.
 	sent    tickMessages
@@ -111,6 +112,7 @@ func (c *Core) beginTick(rec *journal.Record) {
 		void: rec.Void, revisedInput: rec.RevisedInput, numbered: c.lastNum, backlog: -1,
 		events: append(last.events[:0], c.late...),
 		seats:  last.seats[:0], removed: last.removed[:0], excluded: last.excluded[:0], remarks: last.remarks[:0],
+		topics: topicTick{deliveries: last.topics.deliveries[:0]},
 	}
 	c.tick = rec.Tick
 	c.late = c.late[:0]

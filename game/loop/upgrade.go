@@ -114,6 +114,7 @@ func (c *Core) migrate(m game.Migration) error {
 	stopped := c.stopped
 	c.log.on = true
 	c.cur.reseeds = migrationDraws
+	c.cur.topics.migrates = true
 	c.seedStep()
 	w.Migrate(&c.cur.step, m)
 	c.cur.step = game.Tick{}

@@ -86,3 +86,6 @@ func (host) Repeats(uint32) uint32        { return 0 }
 func (host) SawByKeyOnly() bool           { return false }
 func (host) Leaver(uint32) game.Player    { return game.Player{} }
 func (host) Causes() any                  { return nil }
+
+func (host) Publish(game.Publication, hosting.Publisher) error { return nil }
+func (host) DropDelivery(string, error)                        {}

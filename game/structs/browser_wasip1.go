@@ -82,6 +82,11 @@ func decodeJSON([]byte, any) error                      { return errBrowser }
 func (*Tick) decode([]byte, any) error                  { return errBrowser }
 func (*Tick) decodeAnswer(*game.Answer, any, any) error { return errBrowser }
 
+func (*Tick) publish(game.TopicKey, any) error { return nil }
+func newPublication(game.TopicKey, any) (game.Publication, error) {
+	return game.Publication{}, errBrowser
+}
+
 // Save returns b unchanged. A prediction module never saves its state.
 func Save(b []byte, _ any) []byte { return b }
 

@@ -292,6 +292,7 @@ func (m *match) runHandlers(t *game.Tick) {
 	t.Answers = m.withoutRefunded(withoutDeclined(m.causes, cause.Answers, t.Answers))
 	t.Transferred = withoutDeclined(m.causes, cause.Transferred, t.Transferred)
 	t.Arrivals = withoutDeclined(m.causes, cause.Arrivals, t.Arrivals)
+	m.deliverPublications(t.Publications)
 	m.resumeAwaiting()
 	if !m.roundIsOver() {
 		m.fireTimers()

@@ -8,8 +8,8 @@ import (
 )
 
 // A Handler is a typed callback for a game with the state S. [Command], [Request] and [Await] create the handlers for
-// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival], [Receive], [GrantOutcome], [PlayerSave], [Sees]
-// and [Migration] create those for Rules.Handlers.
+// Rules.Commands. [Answer], [Timer], [Handle], [Outcome], [Arrival], [Receive], [GrantOutcome], [Published],
+// [PlayerSave], [Sees] and [Migration] create those for Rules.Handlers.
 type Handler[S any] struct {
 	_ [0]*S // so that the handlers of different games do not convert into each other
 	callback
@@ -29,6 +29,7 @@ type callback struct {
 	run         func(s unsafe.Pointer, t *Tick, player uint32, argument []byte) (reply any, err error)
 	answer      func(s unsafe.Pointer, t *Tick, a *game.Answer) (reply any, err error) // instead of run, for a service
 	transfer    func(s unsafe.Pointer, t *Tick, data []byte, event any)                // likewise
+	hear        func(s unsafe.Pointer, t *Tick, p *game.Publication) error             // likewise, for a topic
 	sees        seesFunc                                                               // likewise
 	locate      func(s unsafe.Pointer, player uint32) any                              // likewise, for PlayerSave
 	migration   *migration                                                             // likewise
@@ -48,6 +49,7 @@ const (
 	onSight     trigger = "Sees for"
 	onSave      trigger = "PlayerSave"
 	onGrant     trigger = "grant"
+	onTopic     trigger = "topic"
 
 	onGrantOutcome trigger = "outcome of grant"
 	onEnd          trigger = "end of" // of a round or the match that waits; it has no handler

@@ -21,6 +21,7 @@ type isolation struct {
 	hostFormat journal.Format // likewise; 0 until a host has told it
 	told       []uint32       // see tellUnsaved
 	ending     bool           // the end of the round waited when this Step began
+	delivering bool           // the handler of a publication runs
 
 	overflows map[uint32]overflow // by player
 	requests  requests

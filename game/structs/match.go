@@ -24,6 +24,7 @@ type rules struct {
 	Input              inputCallback
 	Step               func(s unsafe.Pointer, t *Tick)
 	NextDeadline       func(s unsafe.Pointer) uint32
+	Topics             func(s unsafe.Pointer) []game.TopicKey
 	Postpone           func(s unsafe.Pointer, ticks uint32)
 	Messages, Reveal   []any
 	Result             any

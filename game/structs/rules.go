@@ -11,8 +11,8 @@ import (
 // method expressions, such as (*Match).step. They are never called concurrently for the same state.
 //
 // In each tick, Join, Renamed, Leave and the command handlers run first, in the order of their events. The handlers of
-// answers, transfers, methods and timers follow, then Input for each player, and then Step. Finally, floats are rounded
-// as their tags specify. All of these functions must be deterministic; see package game.
+// answers, transfers, methods, topics and timers follow, then Input for each player, and then Step. Finally, floats are
+// rounded as their tags specify. All of these functions must be deterministic; see package game.
 //
 // Each round starts from a new state, except for the fields of S that have the tag round:"keep". A game with such a
 // field, or with a command marked [Handler.DuringPause], also runs between its rounds, but without timers, Input and
@@ -59,9 +59,13 @@ type Rules[S any] struct {
 	Commands []Handler[S]
 
 	// Handlers lists all other handlers: [Answer] for services, [Timer] for timers, [Handle] for methods, [Outcome] and
-	// [Arrival] for transfers, [Receive] and [GrantOutcome] for grants, [PlayerSave] for saves, [Sees] for visibility,
-	// and [Migration] for a new version.
+	// [Arrival] for transfers, [Receive] and [GrantOutcome] for grants, [Published] for topics, [PlayerSave] for saves,
+	// [Sees] for visibility, and [Migration] for a new version.
 	Handlers []Handler[S]
+
+	// Topics returns what the match hears: up to [game.MaxHeard] keys of topics that have a [Published] handler. The
+	// server asks after a load, after each tick with events, and once a second. It must not change s.
+	Topics func(s *S) []game.TopicKey
 
 	// Input applies each player's input; see [Input].
 	Input InputHandler[S]
@@ -146,6 +150,9 @@ func (r Rules[S]) Game() game.Def {
 	}
 	if f := r.Loaded; f != nil {
 		u.Loaded = func(s unsafe.Pointer) { f((*S)(s)) }
+	}
+	if f := r.Topics; f != nil {
+		u.Topics = func(s unsafe.Pointer) []game.TopicKey { return f((*S)(s)) }
 	}
 	if f := r.Door; f != nil {
 		u.Door = func(s unsafe.Pointer, v game.Visitor) error { return f((*S)(s), v) }

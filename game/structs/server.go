@@ -52,6 +52,9 @@ func (p *program) prepareServer(def *game.Def) error {
 	if err := errors.Join(p.checkPrediction(), p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
 	}
+	if err := p.declareTopics(def); err != nil {
+		return err
+	}
 	if err := p.declareViews(def); err != nil {
 		return err
 	}

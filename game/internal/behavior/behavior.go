@@ -104,6 +104,8 @@ const (
 	FinalPurchases = Behavior(journal.Format12) // a match that has ended waits for its buyers as a leave does
 	StayingBuyers  = Behavior(journal.Format12) // a command that awaits a service is refused during a transfer
 	RefundedPayers = Behavior(journal.Format12) // a grant whose payer SendFrom names is refunded
+
+	Topics = Behavior(journal.Format12) // a match can publish, and hears what others do
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -36,6 +36,8 @@ const (
 	Farewell // everybody is removed, and the game gets only their leaves
 	Halt     // everybody is removed, and the game does not run
 	Step     // the game's handlers run, but not its Step; see also AnswersWait
+
+	Delivery // of a publication, an event again: Number is its index in the tick's publications
 )
 
 // AnswersWait is the decision that a tick without Step gets no answers, outcomes or arrivals, since Step reads some.
@@ -44,7 +46,8 @@ var AnswersWait = ID{Kind: Step, Number: 1}
 // String returns the name that logs use.
 func (k Kind) String() string {
 	return [...]string{"", "leave", "drop, return or rename", "join", "arrival", "outcome of a transfer", "answer",
-		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt", "step"}[k]
+		"refused call", "timer", "method", "admin event", "command", "input", "lock", "farewell", "halt", "step",
+		"publication"}[k]
 }
 
 // ID identifies an event within its tick. The zero ID is none.

@@ -103,7 +103,7 @@ func eachID(b []byte, f func(ID)) error {
 		b = b[1:]
 		for _, field := range [...]*uint32{&id.Player, &id.Number} {
 			v, n := binary.Uvarint(b)
-			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Step {
+			if n <= 0 || v > math.MaxUint32 || id.Kind < Leave || id.Kind > Delivery {
 				return errMalformed
 			}
 			*field, b = uint32(v), b[n:]

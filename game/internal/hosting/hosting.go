@@ -34,8 +34,18 @@ type Extras interface {
 	Leaver(player uint32) game.Player
 	// NotePredicted announces that the next Send is a message which a predicting client shows at once.
 	NotePredicted(to game.Channel, msg []byte)
+	// Publish sends a publication with this tick, and keeps its data. The error wraps game.ErrCallRefused.
+	Publish(p game.Publication, by Publisher) error
+	// DropDelivery reports that the game cannot read one of game.Tick.Publications.
+	DropDelivery(topic string, why error)
 	// Causes returns the tick's *cause.Tracker, or nil if the host never skips an event; see also cause.Hidden.
 	Causes() any
+}
+
+// A Publisher says which handler publishes.
+type Publisher struct {
+	Player   uint32 // whose command it handles, or 0
+	Delivery bool   // it handles a publication
 }
 
 // Of returns the Extras of a host, or defaults if it has none, as in a scratch match.
@@ -59,3 +69,6 @@ func (defaults) SaveIsLater(uint32) bool            { return false }
 func (defaults) Leaver(uint32) game.Player          { return game.Player{} }
 func (defaults) NotePredicted(game.Channel, []byte) {}
 func (defaults) Causes() any                        { return nil }
+
+func (defaults) Publish(game.Publication, Publisher) error { return nil }
+func (defaults) DropDelivery(string, error)                {}

@@ -52,6 +52,7 @@ type Match interface {
 	RandomInvocation(r *game.Rand) (method string, argument []byte)
 	RandomGrant(kind string, r *game.Rand) []byte
 	RandomArrival(kind string, r *game.Rand) []byte
+	RandomPublication(topic string, r *game.Rand) []byte
 
 	// CommandNames returns the names of the game's commands.
 	CommandNames() []string

@@ -41,6 +41,8 @@ type Match interface {
 	DoorTime() (nanoseconds int64)
 	// ErrorMessage returns the message that clients report as an error which belongs to no call.
 	ErrorMessage(text string) []byte
+	// Hears returns the keys of topics that the game lists for its present state. The list must not be changed or kept.
+	Hears() []game.TopicKey
 	// Scripted reports whether the handlers run in an engine.
 	Scripted() bool
 	// AddMemory adds what every tick uses.

@@ -158,6 +158,8 @@ func (h scripted) declare() {
 		r.Postpone = func(s unsafe.Pointer, ticks uint32) { h.do(s, dynamic.Call{Number: ticks}) }
 	case dynamic.NextDeadline:
 		r.NextDeadline = h.number
+	case dynamic.Topics:
+		r.Topics = h.topics
 	case dynamic.Bots:
 		r.Def.Bots = func(m game.Match) int { return int(h.number(matchOf(m).state)) }
 	case dynamic.Viewpoint:
@@ -284,6 +286,8 @@ func (h scripted) other() callback {
 		return callback{trigger: onGrant, name: h.Name, argument: h.Argument, run: h.runStored}
 	case dynamic.GrantOutcome:
 		return callback{trigger: onGrantOutcome, name: h.Name, argument: h.Argument, answer: h.grantOutcome}
+	case dynamic.Published:
+		return callback{trigger: onTopic, name: h.Name, argument: h.Argument, hear: h.hear}
 	case dynamic.Answer:
 		return answerCallback(h.Name, h.Argument, h.Reply, h.try)
 	case dynamic.Migration:

@@ -47,6 +47,8 @@ const (
 	Arrival      Role = "arrival"      // Argument; Subject is a game.Arrival
 	Receive      Role = "receive"      // Number, Argument; may refuse
 	GrantOutcome Role = "grantOutcome" // Argument and Err; Subject is the recipient's id
+	Published    Role = "published"    // Argument; Subject is the key
+	Topics       Role = "topics"       // a []game.TopicKey
 	Migration    Role = "migration"    // Subject is a game.Migration
 	Input        Role = "input"        // Number, Argument
 	Step         Role = "step"         //
@@ -62,7 +64,7 @@ const (
 // A Handler describes one function of a game.
 type Handler struct {
 	Role     Role
-	Name     string       // of a command, a method, a transfer or a grant, or of the service of an Answer
+	Name     string       // of a command, a method, a transfer, a grant or a topic, or of the service of an Answer
 	Argument reflect.Type // nil if the role has none; for Sees and PlayerSave, the struct
 	Reply    reflect.Type // of a Command, a Method or an Answer; may be nil
 	File     string       // that declares it; may be empty

@@ -78,6 +78,8 @@ func (c *cluster) perform(q *request) (any, error) {
 		return c.seat(c.Where(q.ID)), nil
 	case "step":
 		c.Step()
+	case "publish":
+		return nil, c.Publish(q.Key, q.Value)
 	case "now":
 		return int64(c.Now()), nil
 	case "setTime":

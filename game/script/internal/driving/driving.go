@@ -26,7 +26,8 @@ type request struct {
 	Cluster  int // likewise
 
 	Player    uint32
-	Name      string           // of a player, a command, a method or a grant
+	Name      string // of a player, a command, a method or a grant
+	Key       game.TopicKey
 	To        game.Destination // without its settings, which are in Settings
 	Settings  json.RawMessage
 	Games     []string

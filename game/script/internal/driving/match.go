@@ -59,6 +59,12 @@ func (m *match) do(q *request) (any, error) {
 	case "invoke":
 		reply, err := sim.Invoke(q.Name, q.Value)
 		return m.outcome(reply, err), nil
+	case "deliver":
+		return nil, sim.Deliver(q.Key, q.Value)
+	case "hears":
+		return append([]game.TopicKey{}, sim.Hears()...), nil
+	case "published":
+		return m.published(q.Name), nil
 	case "setState":
 		m.tested().EditState(func(state unsafe.Pointer) { m.declared.State.Read(&copying.Reader{Bytes: q.State}, state) })
 		sim.Collect()
@@ -208,6 +214,17 @@ func (m *match) failover() error {
 	m.sim.Match = next
 	m.sim.Collect()
 	return nil
+}
+
+// published returns the publications to a topic so far.
+func (m *match) published(topic string) []object {
+	list := []object{}
+	for _, p := range m.sim.Published {
+		if p.Topic == topic {
+			list = append(list, object{"key": p.Key, "data": string(p.Data)})
+		}
+	}
+	return list
 }
 
 func (m *match) players() []object {

@@ -150,6 +150,8 @@ func (r *response) answer(item uint8) {
 		out.Float64(t.Lag(in.Uint32()))
 	case itemAskPlayer:
 		writePlayer(out, new(t.Player(in.Uint32())))
+	case itemAskPublish:
+		r.publish()
 	case itemAskSaw:
 		r.saw()
 	default:

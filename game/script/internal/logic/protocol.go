@@ -54,6 +54,7 @@ const (
 	itemAskSaw        = 36
 	itemSpent         = 37
 	itemMisfit        = 38
+	itemAskPublish    = 39
 )
 
 // The members of Progress.

@@ -39,6 +39,7 @@ type facts struct {
 	scores         *[]game.Score
 	bots, deadline *uint32
 	sights         *sights
+	topics         *[]game.TopicKey
 	viewpoints     map[uint32]viewpoint // by player
 }
 
@@ -113,9 +114,11 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 	switch h.Role {
 	case dynamic.Scores, dynamic.Bots, dynamic.NextDeadline:
 		return s.query(handler), nil
+	case dynamic.Topics:
+		return s.hears(handler), nil
 	case dynamic.Viewpoint:
 		return s.viewpoint(handler, c.Subject.(dynamic.Viewer)), nil
-	case dynamic.Command, dynamic.Method, dynamic.Settings, dynamic.Receive:
+	case dynamic.Command, dynamic.Method, dynamic.Settings, dynamic.Receive, dynamic.Published:
 		if err := h.Argument.Check(c.Argument); err != nil {
 			return nil, dynamic.Malformed{Cause: err}
 		}

@@ -1,6 +1,7 @@
 import type { Grant } from './grants.ts';
 import { handler } from './internal.ts';
 import type { Tick } from './tick.ts';
+import type { Topic } from './topics.ts';
 import type { Transfer } from './transfers.ts';
 import { type AnyType, optional, type Shape, shapeOf, struct, type Type } from './types.ts';
 
@@ -10,6 +11,8 @@ export interface Refusal {
   readonly $refused: string;
   /** For the server: see {@link worldFull}. */
   readonly $full?: true;
+  /** For the server: it has logged the refusal, so a handler that cannot refuse may return it. */
+  readonly $logged?: true;
 }
 
 /** Returns a refusal, whose text the player is shown. That of a command, method or grant undoes its handler. */
@@ -37,6 +40,7 @@ export interface HandlerDetails extends CommandOptions {
   readonly service?: Service<unknown, unknown>;
   readonly transfer?: Transfer<unknown>;
   readonly grant?: Grant<unknown>;
+  readonly topic?: Topic<unknown>;
   readonly method?: { readonly name: string };
   readonly version?: number;
   readonly defaults?: unknown;

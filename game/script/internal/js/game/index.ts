@@ -14,6 +14,7 @@ export * from './methods.ts';
 export * from './rules.ts';
 export * from './text.ts';
 export * from './tick.ts';
+export * from './topics.ts';
 export * from './transfers.ts';
 export * from './types.ts';
 export * from './union.ts';

@@ -26,7 +26,7 @@ export interface Sender {
   grant(kind: Grant<unknown>, from: string | null, to: string, value: unknown): void;
 }
 
-/** Checks the name and the type of a transfer or a grant. @internal */
+/** Checks the name and the type of a transfer, a grant or a topic. @internal */
 export function checkKind(what: string, name: string, type: unknown): void {
   if (typeof name !== 'string' || !/^[a-z0-9-]{1,32}$/.test(name)) {
     throw new TypeError(`a ${what} has a name first, of 1 to 32 lower-case letters, digits and hyphens`);

@@ -1,6 +1,7 @@
 import type { Grant } from './grants.ts';
 import type { Command, Handler, InputHandler, Refusal, Service } from './handlers.ts';
 import type { Bot, Player, Rand, Tick } from './tick.ts';
+import type { Topic, TopicKey } from './topics.ts';
 import type { Origin, Transfer } from './transfers.ts';
 import { type AnyType, shapeOf, type Type } from './types.ts';
 
@@ -132,15 +133,15 @@ export interface Score {
 /** The functions that make the elements of `handlers`. */
 export type ListedRole =
   | 'timer' | 'answer' | 'sees' | 'playerSave' | 'migration'
-  | 'outcome' | 'arrival' | 'receive' | 'grantOutcome' | 'handle';
+  | 'outcome' | 'arrival' | 'receive' | 'grantOutcome' | 'handle' | 'published';
 
 /** Any commands of a game with the state `S`. */
 export type Commands<S> = Record<string, Command<S>>;
 
 /**
  * The rules of a game with the state `S`. In each tick, `join`, `leave` and commands run first, then answers,
- * transfers, grants and timers, then `input` for each player, and then `step`. All of them must be deterministic, and
- * none may be `async`.
+ * transfers, grants, publications and timers, then `input` for each player, and then `step`. All of them must be
+ * deterministic, and none may be `async`.
  */
 export interface Rules<S, C = Commands<S>, I = object> {
   /** The game's name, version and other properties. */
@@ -172,6 +173,11 @@ export interface Rules<S, C = Commands<S>, I = object> {
   commands?: C & Commands<S>;
   /** All other handlers; see {@link ListedRole}. */
   handlers?: Handler<S, ListedRole>[];
+  /**
+   * Returns what the match hears: up to 8,192 keys of topics that have a `published` handler. The server asks after a
+   * load, after each tick with events, and once a second. Its changes to the state are discarded.
+   */
+  topics?(state: S): readonly TopicKey[];
   /** Applies each player's input; see `input`. */
   input?: InputHandler<S, I>;
   /** Advances the state by one tick. */
@@ -203,6 +209,8 @@ export interface Rules<S, C = Commands<S>, I = object> {
   transfers?: Transfer<unknown>[];
   /** The grants that the game sends without a handler for them. */
   grants?: Grant<unknown>[];
+  /** The topics that the game publishes to without a handler for them. */
+  publishes?: Topic<unknown>[];
   /** The values that the generated types of clients get, by name, such as `{ bagSize, goalWidth }`. */
   constants?: Record<string, number | string | boolean>;
   /** Milliseconds, up to 200, after which a predicting client shows the effect of its player's input. */

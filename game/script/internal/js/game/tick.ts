@@ -1,4 +1,5 @@
-import type { Service } from './handlers.ts';
+import type { Refusal, Service } from './handlers.ts';
+import type { TopicKey } from './topics.ts';
 import type { Type } from './types.ts';
 
 /** A player or a spectator. */
@@ -169,6 +170,12 @@ export interface Tick {
   addPoints(board: string, playerID: string, points: number): void;
   /** Sets that entry to the points, unless it is better already. */
   bestPoints(board: string, playerID: string, points: number): void;
+  /**
+   * Sends a value to the matches that hear a key, including this one. It leaves when this tick becomes visible to
+   * players, and not at all if the handler is refused or throws. A refusal names the limit; a command can return it to
+   * its player, and the server also logs it. In prediction, it does nothing.
+   */
+  publish<T>(to: TopicKey<T>, value: NoInfer<T>): Refusal | undefined;
   /** Sends an event with JSON data to the game's webhook. */
   emit(name: string, data?: unknown): void;
   /** Writes a line to the log of the node that runs the match. So does `console.log`. */

@@ -4,6 +4,7 @@ import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
 import type { Overlay, Watcher } from '../game/overlay.ts';
 import type { Game } from '../game/rules.ts';
+import type { Topic } from '../game/topics.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { type Reader, Writer } from './buffer.ts';
@@ -31,15 +32,16 @@ export interface Position {
 
 const plainHandlers = [
   'start', 'loaded', 'door', 'join', 'joined', 'renamed', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots',
-  'bot', 'named', 'viewpoint',
+  'bot', 'named', 'viewpoint', 'topics',
 ];
 const typedHandlers = ['settings', 'input', 'room'];
 const listedRoles = [
   'timer', 'answer', 'sees', 'playerSave', 'migration', 'outcome', 'arrival', 'receive', 'grantOutcome', 'handle',
+  'published',
 ];
 const otherFields = [
   'def', 'commands', 'handlers', 'messages', 'result', 'reveal', 'services', 'transfers', 'grants', 'inputDelay',
-  'constants',
+  'constants', 'publishes',
 ];
 const leftToGo = ['look'];
 
@@ -63,7 +65,7 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
     if (!h?.role || !h.site || !roles.includes(h.role)) {
       throw new DeclarationError(`${where} must be made with ${roles.join(' or ')}(...)`, h?.site ?? site);
     }
-    name ??= (h.details?.transfer ?? h.details?.grant ?? h.details?.method)?.name;
+    name ??= (h.details?.transfer ?? h.details?.grant ?? h.details?.topic ?? h.details?.method)?.name;
     all.push({ ...h.details, role: h.role, name, site: h.site, run: (h.run ?? h.details?.alone) as Run });
   };
   for (const [key, value] of Object.entries(rules)) {
@@ -85,7 +87,7 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
   return [...all.filter((h) => !lastRoles.includes(h.role)), ...all.filter((h) => lastRoles.includes(h.role))];
 }
 
-/** Returns each of the services, transfers or grants of a game once. */
+/** Returns each of the services, transfers, grants or topics of a game once. */
 function distinct<K extends { readonly name: string }>(what: string, kinds: (K | undefined)[], site: Error): K[] {
   const all = [...new Set(kinds)].filter((kind) => kind !== undefined);
   const twice = all.find((kind, i) => all.findIndex((other) => other.name === kind.name) < i);
@@ -120,6 +122,7 @@ export class Program {
   readonly services: Service<unknown, unknown>[];
   readonly transfers: Transfer<unknown>[];
   readonly grants: Grant<unknown>[];
+  readonly topics: Topic<unknown>[];
   readonly input: Declared | undefined;
   readonly bots: Declared | undefined;
   readonly codecs: Codec[];
@@ -138,6 +141,7 @@ export class Program {
     this.services = distinct('services', [...this.handlers.map((h) => h.service), ...(rules.services ?? [])], site);
     this.transfers = distinct('transfers', [...this.handlers.map((h) => h.transfer), ...(rules.transfers ?? [])], site);
     this.grants = distinct('grants', [...this.handlers.map((h) => h.grant), ...(rules.grants ?? [])], site);
+    this.topics = distinct('topics', [...this.handlers.map((h) => h.topic), ...(rules.publishes ?? [])], site);
     this.input = this.handlers.find((h) => h.role === 'input');
     this.bots = this.handlers.find((h) => h.role === 'bots');
     const used = [
@@ -147,7 +151,7 @@ export class Program {
       ...(rules.reveal ?? []),
       ...this.handlers.flatMap((h) => [h.argument ?? [], h.reply ?? []].flat()),
       ...this.services.flatMap((s) => [s.request, s.reply]),
-      ...[...this.transfers, ...this.grants].map((kind) => kind.type),
+      ...[...this.transfers, ...this.grants, ...this.topics].map((kind) => kind.type),
     ];
     for (const type of used) this.add(shapeOf(type, 'a message or another type of the rules'));
     for (const h of this.handlers) {

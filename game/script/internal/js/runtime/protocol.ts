@@ -59,6 +59,8 @@ export const enum Item {
 
   Spent, // the index of a call that has taken long, and its µs
   Misfit, // the text about a value that was not kept as the handler had it
+
+  AskPublish, // the topic, the key, and the value; the answer is the text of a refusal, or none
 }
 
 /** What an engine does while it is in no call of the request; see Host.progress. */

@@ -14,6 +14,7 @@ import { convert, Numbers } from './numbers.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
 import { type Link, readBot, RunningTick, stringify } from './tick.ts';
+import { writeHeard } from './topics.ts';
 
 /** What an engine keeps between the requests of one tick. */
 export interface Session {
@@ -51,7 +52,7 @@ const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial
 const refusing = new Set(['command', 'handle', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
 
 /** The roles whose handlers cannot change the state, and so cannot lose a write. */
-const reading = new Set(['scores', 'bots', 'nextDeadline', 'door']);
+const reading = new Set(['scores', 'bots', 'nextDeadline', 'door', 'topics']);
 
 const noSession: Session = {};
 
@@ -317,6 +318,7 @@ export class Runtime implements Link {
     const all = this.argumentsOf(h, state, number, from);
     const result = this.copies && !reading.has(h.role) ? this.checked(run, state, all) : run(...all);
     if (isRefusal(result)) {
+      if (!refusing.has(h.role) && result.$logged) return;
       if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);
       if (result.$full) return this.effect(Item.WorldFull);
       return this.effect(Item.Refusal, (to) => to.string(result.$refused));
@@ -331,6 +333,8 @@ export class Runtime implements Link {
       this.effect(Item.Result, (to) => to.string(stringify(result)));
     } else if (h.role === 'scores') {
       this.effect(Item.Result, (to) => writeScores(program.hooks, to, result as Score[]));
+    } else if (h.role === 'topics') {
+      this.effect(Item.Result, (to) => writeHeard(to, result));
     } else if (h.role === 'bots') {
       this.effect(Item.Result, (to) => to.uint32(this.count(result)));
     } else if (h.role === 'nextDeadline') {
@@ -366,6 +370,8 @@ export class Runtime implements Link {
         const event = h.role === 'arrival' ? readArrival(from) : readTransferResult(from);
         return [state, tick, argument(), event];
       }
+      case 'published':
+        return [state, tick, from.string(), argument()];
       case 'grantOutcome':
         return [state, tick, from.string(), argument(), readOutcome(from, () => undefined)];
       case 'join':

@@ -1,9 +1,10 @@
 // What handlers call. Most methods only note an effect, which logic/effects.go carries out after the handler.
 
 import type { Grant } from '../game/grants.ts';
-import type { Service } from '../game/handlers.ts';
+import type { Refusal, Service } from '../game/handlers.ts';
 import type { Sender } from '../game/internal.ts';
 import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
+import type { TopicKey } from '../game/topics.ts';
 import type { Destination, Transfer } from '../game/transfers.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { points, readEntry, readPlayer, readRoster, whole, writeScores } from './arguments.ts';
@@ -12,6 +13,7 @@ import type { Program } from './declare.ts';
 import { Numbers, unclamped } from './numbers.ts';
 import { Ending, Item } from './protocol.ts';
 import type { Generator } from './rand.ts';
+import { checkKey, writeKey } from './topics.ts';
 
 /** The request in progress. */
 export interface Link {
@@ -287,6 +289,20 @@ export class RunningTick implements Tick, Sender {
       to.string(text(recipient, "the recipient's id"));
       writeGoods(this.#link, to, kind.type, value, 'the value of a grant');
     });
+  }
+
+  publish<T>(where: TopicKey<T>, value: T): Refusal | undefined {
+    if (this.predicting) return undefined; // nor topics
+    const { topic } = checkKey(where, 'the first argument of t.publish');
+    if (!this.#link.program.topics.includes(topic)) {
+      throw new TypeError(`topic ${topic.name} has no handler; add its published to handlers, or it to publishes`);
+    }
+    const from = this.#link.ask(Item.AskPublish, (to) => {
+      writeKey(to, where);
+      writeValue(this.#link, to, topic.type, value, 'the value of a publication');
+    });
+    const why = from.string();
+    return why ? { $refused: why, $logged: true } : undefined;
   }
 
   #about(item: Item, player: number, write: (to: Writer) => void): void {

@@ -1,7 +1,9 @@
 import type { Grant } from '../game/grants.ts';
 import type { Refusal, Service } from '../game/handlers.ts';
 import type { Def, Game } from '../game/rules.ts';
+import type { TopicKey } from '../game/topics.ts';
 import type { Destination } from '../game/transfers.ts';
+import { checkKey } from '../runtime/topics.ts';
 import { Child } from './child.ts';
 import { parseSave, programOf } from './games.ts';
 import { type Fakes, type Joiner, type News, Sim } from './sim.ts';
@@ -44,9 +46,9 @@ export function cluster(games: AnyGame | readonly AnyGame[], { dir = '.' }: { di
 }
 
 /**
- * Several matches, between which transfers, grants and saves are delivered. A step is one tick of each match. If a
- * transfer starts in one step, its sender has the outcome in the next, and it arrives in the one after that. There is
- * no pause between rounds.
+ * Several matches, between which transfers, grants, publications and saves are delivered. A step is one tick of each
+ * match. If a transfer starts in one step, its sender has the outcome in the next, and it arrives in the one after
+ * that. A publication arrives in the next step. There is no pause between rounds.
  */
 export class Cluster {
   /** While it is set, each transfer is refused with this reason, as by a full server. */
@@ -149,6 +151,12 @@ export class Cluster {
       throw new TypeError(`no game of the cluster receives the grant ${grant.name}`);
     }
     this.grants = [...this.grants, { kind: grant.name, to, value }];
+  }
+
+  /** Publishes a value, as `node.publish` does. The matches that hear the key get it in the next step. */
+  publish<T>(to: TopicKey<T>, value: NoInfer<T>): void {
+    const { topic, key } = checkKey(to, 'the first argument of publish');
+    this.ask('publish', { key: { topic: topic.name, key }, value });
   }
 
   /** Returns what is stored for the player with an id in a game, as of the last step, or `undefined`. */

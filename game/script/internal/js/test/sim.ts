@@ -4,9 +4,11 @@ import type { Command, Refusal, Service } from '../game/handlers.ts';
 import type { Method } from '../game/methods.ts';
 import type { Commands, Game, Score } from '../game/rules.ts';
 import type { Entry, Player } from '../game/tick.ts';
+import type { Topic, TopicKey } from '../game/topics.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { Writer } from '../runtime/buffer.ts';
 import { Copies } from '../runtime/copies.ts';
+import { checkKey } from '../runtime/topics.ts';
 import { Child, Refused } from './child.ts';
 import { parse, parseSave, programOf } from './games.ts';
 import { revive } from './values.ts';
@@ -309,6 +311,27 @@ export class Sim<S, C = Commands<S>, I = object> {
   /** Runs a tick of this match with a call of a method, and returns its reply or throws {@link Refused}. */
   invoke<Q, A>(method: Method<Q, A>, argument: NoInfer<Q>): A {
     return parse(method.reply, this.tickWith('invoke', { name: method.name, value: argument ?? null })) as A;
+  }
+
+  /**
+   * Queues a publication for the next tick. It throws unless the match hears the key. A match of `simulate` does not
+   * get its own publications; those of a `cluster` do.
+   */
+  deliver<T>(to: TopicKey<T>, value: NoInfer<T>): void {
+    const { topic, key } = checkKey(to, 'the first argument of deliver');
+    this.ask('deliver', { key: { topic: topic.name, key }, value });
+  }
+
+  /** Returns the keys of a topic that the match hears in its present state, sorted. */
+  hears(topic: Topic<unknown>): string[] {
+    const all = this.ask('hears') as { Topic: string; Key: string }[];
+    return all.filter((heard) => heard.Topic === topic.name).map((heard) => heard.Key);
+  }
+
+  /** Returns what the match has published to a topic so far. */
+  published<T>(topic: Topic<T>): { key: string; value: T }[] {
+    const all = this.ask('published', { name: topic.name }) as { key: string; data: string }[];
+    return all.map(({ key, data }) => ({ key, value: parse(topic.type, data) as T }));
   }
 
   /** Sets the date of the last tick. A later one is what a match sees after its server was down. */

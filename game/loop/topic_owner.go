@@ -136,7 +136,8 @@ func (m *Match) planTopics(rec *journal.Record) {
 	limit := journal.EventLimit(c.head.Seats) - spareEvents
 	throttle := func(player uint32, topic string) {
 		if len(rec.Events) < limit {
-			rec.Events = append(rec.Events, journal.Event{Kind: journal.EventThrottle, Player: player, Data: []byte(topic)})
+			e := journal.Event{Kind: journal.EventThrottle, Player: player, Data: []byte(topic)}
+			rec.Events = append(rec.Events, e)
 		}
 	}
 	for _, id := range repay(t.playerDebts, game.PlayerPublishRate, game.PlayerPublishBurst*c.head.Hz) {

@@ -77,8 +77,8 @@ func checkPublication(p *game.Publication) (topicRefusal, error) {
 		return refusedSize, refusedf("the publication to topic %s has %d bytes, the maximum is %d",
 			p.Topic, len(p.Data), game.MaxPublication)
 	case !json.Valid(p.Data):
-		return refusedInvalid, refusedf("the publication to topic %s is not valid as JSON, which has no NaN or infinity",
-			p.Topic)
+		return refusedInvalid, refusedf("the publication to topic %s is not valid as JSON, "+
+			"which has no NaN or infinity", p.Topic)
 	}
 	return 0, nil
 }
@@ -179,7 +179,8 @@ func (c *Core) admit(p *game.Publication, by hosting.Publisher) (topicRefusal, e
 	case t.migrates:
 		return refusedNotAllowed, refusedf("a migration cannot publish; start a timer for that")
 	case by.Player != 0 && exceeds(publisher{player: by.Player}, game.PlayerPublishBurst):
-		return refusedPlayerRate, refusedf("you are publishing too fast: the limit is %d a second", game.PlayerPublishRate)
+		return refusedPlayerRate, refusedf("you are publishing too fast: the limit is %d a second",
+			game.PlayerPublishRate)
 	case exceeds(publisher{topic: p.Topic}, game.PublishRate):
 		return refusedMatchRate, refusedf("the match is publishing too fast to topic %s: the limit is %d a second",
 			p.Topic, game.PublishRate)

@@ -546,7 +546,8 @@ func TestNewVersionHearsOnlyItsOwnTopics(t *testing.T) {
 
 // BenchmarkDelivery has ticks with three deliveries on the owner, in the journal and on the standby, and ticks without.
 func BenchmarkDelivery(b *testing.B) {
-	d, _ := NewDelivery(game.Publication{TopicKey: talk.Of("global"), Data: []byte(`{"Text":"meet me at the north gate"}`)})
+	p, _ := talk.Publication("global", Remark{"meet me at the north gate"})
+	d, _ := NewDelivery(p)
 	for _, n := range []int{0, 3} {
 		b.Run(fmt.Sprint(n, " in a tick"), func(b *testing.B) {
 			a := openAgora(b, func(cfg *Config) {

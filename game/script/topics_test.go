@@ -19,7 +19,8 @@ const topicGame = `
 		publishes: [Tally],
 		join: (m, t) => t.publish(Tally.of('x'.repeat(300)), 1),
 		commands: {
-			count: o.command(o.int32, (m, t, _, n) => t.publish(Tally.of('all'), n) ?? (n < 0 ? o.refuse('no') : undefined)),
+			count: o.command(o.int32, (m, t, _, n) => t.publish(Tally.of('all'), n) ??
+				(n < 0 ? o.refuse('no') : undefined)),
 			stray: o.command(o.int32, (m, t, _, n) => t.publish(Stray.of('all'), n)),
 			fill: o.command(o.int32, (m) => void m.heard.push(...'abcdef')),
 		},

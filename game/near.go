@@ -28,16 +28,16 @@ type Interest struct {
 const MaxPlace = 1 << 28
 
 // validate reports what is wrong with an interest.
-func (i Interest) validate() error {
+func (i Interest) validate(term func(string) string) error {
 	switch {
 	case i == Interest{}:
 		return nil
 	case i.Cell < 1 || i.Cell > MaxPlace:
-		return errorf("Cell is %d, must be 1 to %d", i.Cell, MaxPlace)
+		return errorf("%s is %d, must be 1 to %d", term("Cell"), i.Cell, MaxPlace)
 	case i.Reach < 0 || i.Reach > MaxPlace:
-		return errorf("Reach is %d, must be 0 to %d", i.Reach, MaxPlace)
+		return errorf("%s is %d, must be 0 to %d", term("Reach"), i.Reach, MaxPlace)
 	case i.Most < 0 || i.Most > MaxRows:
-		return errorf("Most is %d, must be 0 to %d", i.Most, MaxRows)
+		return errorf("%s is %d, must be 0 to %d", term("Most"), i.Most, MaxRows)
 	}
 	return nil
 }

@@ -50,7 +50,8 @@ func absentSaveFindings(def game.Def, setup game.Setup, o Options) []finding.Fin
 		Rule: "absent-save", Fails: true, Symbol: stateSymbol(s.Match),
 		Problem: "this turn-based game changes the save of a player who is not connected, in " + where,
 		Consequence: "they may be playing another match, which has their save: a command is then refused, " +
-			"Step removes them from this match, and any other event waits and takes them out of that one",
+			s.Def.Language.Name("Step") + " removes them from this match, and any other event waits and takes them " +
+			"out of that one",
 		Fix: absentSaveFix,
 	}}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
+	"github.com/overtime-server/overtime/game/internal/wording"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -108,7 +109,8 @@ func (b *build) findings(files []versionFile) (list []finding.Finding) {
 		losses, _ := b.compare(&file)
 		for _, l := range losses {
 			l.Rule, l.Problem = ruleDropped, fmt.Sprintf("since version %d, %s", file.Version, l.Problem)
-			l.Fix += fmt.Sprintf("; if the old data is converted or no longer needed, add %q to Options.Dropped", l.name)
+			l.Fix += fmt.Sprintf("; if the old data is converted or no longer needed, add %q to %s",
+				l.name, b.def.Language.Name("Options.Dropped"))
 			l.Finding = file.place(l.Finding)
 			if l.ofSave {
 				ofSaves = append(ofSaves, l)
@@ -168,12 +170,14 @@ func (b *build) sameVersionFindings(file *versionFile) []finding.Finding {
 	if len(changes) > maxListed {
 		changes = append(changes[:maxListed], "and more")
 	}
-	f.Problem = fmt.Sprintf("the game stores other data, but Def.Version is still %d: %s",
-		file.Version, strings.Join(changes, ", "))
+	term := b.def.Language.Name
+	f.Problem = fmt.Sprintf("the game stores other data, but %s is still %d: %s",
+		term("Def.Version"), file.Version, strings.Join(changes, ", "))
 	f.Consequence = cmp.Or(f.Consequence,
 		"nodes of the old build take over matches of the new one and drop the new data, and saves get no defaults")
-	f.Fix = fmt.Sprintf("if version %d has been deployed, set Def.Version to %d and add %[1]d to Def.Loads; "+
-		"if not, delete %[3]s, which the test then writes again", file.Version, file.Version+1, file.path)
+	f.Fix = fmt.Sprintf("if version %d has been deployed, set %s to %d and add %[1]d to %[4]s; "+
+		"if not, delete %s, which the test then writes again",
+		file.Version, term("Def.Version"), file.Version+1, term("Def.Loads"), file.path)
 	if other := file.Storage.Name; other != "" && other != b.Name {
 		f.Fix = "if " + other + " is another game, give each game a folder of its own; otherwise, " + f.Fix
 	}
@@ -217,10 +221,11 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		changes = b.documentChanges(file.State, reloaded)
 	}
 	for _, c := range changes {
+		c.Name = b.def.Language.Path(c.Name)
 		if c.Kind == inspect.Added || c.Kind == inspect.Widened {
 			added = append(added, c)
 		} else {
-			losses = append(losses, lossOf(c))
+			losses = append(losses, lossOf(b.def.Language, c))
 		}
 	}
 	if refusal != nil {
@@ -237,10 +242,13 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 	return append(losses, b.definitionLosses(&file.Storage, loads)...), added
 }
 
-func lossOf(c inspect.Change) loss {
+func lossOf(l *wording.Language, c inspect.Change) loss {
 	f := finding.Finding{Symbol: c.Symbol}
 	switch c.Kind {
 	case inspect.FieldRemoved:
+		start := strings.LastIndexByte(c.Name, '.') + 1
+		field := l.Field(c.Name[start:])
+		c.Name = c.Name[:start] + field
 		f.Problem = c.Name + " is renamed or removed"
 		f.Consequence = "its value is lost in each " + c.Holder + " that is stored"
 		if c.Holder == inspect.State {
@@ -248,10 +256,11 @@ func lossOf(c inspect.Change) loss {
 		} else if isSave(c.Holder) {
 			f.Consequence = "every player loses that part of their save"
 		}
-		f.Fix = fmt.Sprintf("tag the renamed field `%s:%q`", c.Tag, c.Name[strings.LastIndexByte(c.Name, '.')+1:])
+		f.Fix = fmt.Sprintf("tag the renamed field `%s:%q`", c.Tag, field)
 		if c.Holder != inspect.State {
 			f.Fix += ", and leave any json tag as it was"
 		}
+		f.Fix = l.Choose(f.Fix, "add .savedAs('"+field+"') to the renamed field")
 	case inspect.HandlerRemoved:
 		f.Problem = "the " + c.Name + " is renamed or has no handler"
 		f.Consequence = "those that are pending at the deploy never arrive"
@@ -278,7 +287,7 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 			if b.scripted {
 				list = append(list, loss{name: "value " + name, Finding: finding.Finding{
 					Symbol:      b.enums[enum],
-					Problem:     fmt.Sprintf("%s can no longer be %s", enum, was),
+					Problem:     fmt.Sprintf("%s can no longer be %s", b.def.Language.Path(enum), was),
 					Consequence: "a match or a save that has this value fails",
 					Fix:         "keep it in oneOf, or replace it in a migration",
 				}})
@@ -296,23 +305,26 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 }
 
 func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {
+	term := b.def.Language.Name
 	add := func(name, problem, consequence, fix string) {
 		f := finding.Finding{Problem: problem, Consequence: consequence, Fix: fix}
 		list = append(list, loss{name: name, Finding: f})
 	}
 	if old.SaveName != "" && old.SaveName != b.SaveName {
 		add("saves "+old.SaveName, "the saves named "+old.SaveName+" are no longer used",
-			"every player starts without their save", fmt.Sprintf("set Def.Saves, and Def.SaveName to %q", old.SaveName))
+			"every player starts without their save",
+			fmt.Sprintf("set %s, and %s to %q", term("Def.Saves"), term("Def.SaveName"), old.SaveName))
 	}
 	if loads && old.Name != "" && old.Name != b.Name {
 		add("game "+old.Name, "the game is no longer named "+old.Name,
-			"its running matches and stored worlds do not continue", "restore Def.Name")
+			"its running matches and stored worlds do not continue", "restore "+term("Def.Name"))
 	}
 	if loads && old.Worlds && !b.Worlds {
-		add("Def.Worlds", "Def.Worlds is turned off", "players cannot enter the stored worlds", "set it again")
+		add(term("Def.Worlds"), term("Def.Worlds")+" is turned off",
+			"players cannot enter the stored worlds", "set it again")
 	}
 	if loads && old.Clock && !b.Clock {
-		add("Def.Clock", "Def.Clock is turned off", "timers for dates never run", "set it again")
+		add(term("Def.Clock"), term("Def.Clock")+" is turned off", "timers for dates never run", "set it again")
 	}
 	return list
 }

@@ -117,13 +117,14 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 	if underDev() {
 		defer limitMemory()()
 	}
-	in := &inspection{succeeded: map[string]bool{}}
+	l := def.Language
+	in := &inspection{language: l, succeeded: map[string]bool{}}
 	in.readGame(def, o, r.source)
 	r.report(in.found...) // first, because they may explain a panic or an endless loop
 	defer func() {
 		t.Helper()
 		if w := in.observer; w != nil && w.sim.stepping {
-			t.Logf("game %s, seed %d: tick %d panics", def.Name, w.sim.seed, w.sim.Tick)
+			t.Logf("game %s, seed %d: tick %d %s", def.Name, w.sim.seed, w.sim.Tick, l.Choose("panics", "fails"))
 		}
 	}()
 	err := verify(def, o, in)
@@ -141,8 +142,9 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 		r.note("game %s: %s", def.Name, what)
 	}
 	if !def.Exact {
-		r.note("game %s is not declared deterministic (Def.Exact): two runs were not compared, "+
-			"standbys receive state differences instead of input, and recordings may not replay", def.Name)
+		r.note("game %s is not declared deterministic (%s): two runs were not compared, "+
+			"standbys receive state differences instead of input, and recordings may not replay",
+			def.Name, l.Name("Def.Exact"))
 	}
 	if def.TypeInfo == "" { // a game on structs saves no JSON
 		if s, err := Snapshot(def, o); err == nil && len(s.State) >= largeJSON && json.Valid(s.State) {
@@ -151,8 +153,9 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 		}
 	}
 	if in.largeMap != "" {
-		r.note("game %s: the map %s has %d entries, which are sorted in every tick: a structs.Collection costs only "+
-			"what changes (see game/COLLECTIONS.md)", def.Name, in.largeMap, in.entries)
+		r.note("game %s: the map %s has %d entries, which are sorted in every tick: %s",
+			def.Name, l.Path(in.largeMap), in.entries,
+			l.Choose("a structs.Collection costs only what changes (see game/COLLECTIONS.md)", "a list is faster"))
 	}
 	if o.Lines && !underDev() {
 		if err := logUnreached(t); err != nil {
@@ -300,11 +303,13 @@ func checkTick(s *Sim, save []byte) error {
 		return errors.New("the match's Save does not append to its argument")
 	}
 	if !bytes.Equal(save, again[len(prefix):]) {
-		return errors.New("calling Rows, Scores, Bots, Viewpoint, ViewRows, Door or Save changed the state")
+		return errors.New(s.Def.Language.Choose("calling Rows, Scores, Bots, Viewpoint, ViewRows, Door or Save",
+			"calling sees, scores, bots, viewpoint or door") + " changed the state")
 	}
 	if !bytes.Equal(image, encodeRows(s.Rows, nil)) {
-		return errors.New("the match's Rows returns different rows when called twice: does it range over a map, " +
-			"or write to a row after the next Put?")
+		return errors.New(s.Def.Language.Choose("the match's Rows returns different rows when called twice: does it "+
+			"range over a map, or write to a row after the next Put?",
+			"sees gives different results for one state: "+usualCause(&s.Def, false)))
 	}
 	return nil
 }
@@ -327,12 +332,11 @@ func replay(def game.Def, setup game.Setup, tr trace, rnd *game.Rand, in *inspec
 			s.Collect()
 		}
 		if got := s.Match.Save(nil); !bytes.Equal(tr.saves[i], got) {
-			return fmt.Errorf("tick %d: saved bytes differ%s: %s", s.Tick, difference(tr.saves[i], got),
+			return fmt.Errorf("tick %d: %s: %s", s.Tick, statesDiffer(def.Language, tr.saves[i], got),
 				usualCause(&def, rnd != nil))
 		}
 		if !bytes.Equal(tr.rows[i], encodeRows(s.Rows, nil)) {
-			return fmt.Errorf("tick %d: rows differ although the saved bytes are equal: %s", s.Tick,
-				usualCause(&def, true))
+			return fmt.Errorf("tick %d: %s: %s", s.Tick, rowsDiffer(def.Language), usualCause(&def, true))
 		}
 		in.replayed(s, i, rnd != nil)
 	}

@@ -13,14 +13,16 @@ const rewindMargin = 50
 // definitionFindings returns the fields of a definition that do not suit its game.
 func definitionFindings(s *Sim) (list []finding.Finding) {
 	def, hz := &s.Def, s.Setup.Hz
+	term := def.Language.Name
 	needed := (2*def.Every+2)*1000/hz + rewindMargin
 	if def.Remembers() && int(past.Ticks(*def, hz))*1000/hz <= needed {
 		list = append(list, finding.Finding{
 			Rule: "rewind", Symbol: stateSymbol(s.Match),
-			Problem: fmt.Sprintf("Def.Rewind is %d ms, but at %d Hz a screen is %d ms behind even without a round trip",
-				def.Rewind, hz, needed),
+			Problem: fmt.Sprintf("%s is %d ms, but at %d Hz a screen is %d ms behind even without a round trip",
+				term("Def.Rewind"), def.Rewind, hz, needed),
 			Consequence: "lag compensation never reaches back to what a player saw, so everybody has to aim ahead",
-			Fix:         "raise Def.Hz, or set Def.Rewind to that time plus the longest round trip, up to 1000",
+			Fix: fmt.Sprintf("raise %s, or set %s to that time plus the longest round trip, up to 1000",
+				term("Def.Hz"), term("Def.Rewind")),
 		})
 	}
 	return list

@@ -8,28 +8,42 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/wording"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 // usualCause is what usually makes two runs of the same events differ.
 func usualCause(def *game.Def, loaded bool) string {
+	const outside = "probably a closure, a memoized function, a #private field, a typed array or a package keeps " +
+		"something from tick to tick; move it into the state"
 	if loaded && def.TypeInfo != "" { // a game on structs
-		return `probably a field tagged save:"-" changes after Start, or two pointers or slices refer to one value, ` +
-			"or Rules.Loaded changes a state that is already up to date"
+		return def.Language.Choose(`probably a field tagged save:"-" changes after Start, or two pointers or slices `+
+			"refer to one value, or Rules.Loaded changes a state that is already up to date",
+			outside+". Or loaded changes a state that is up to date")
 	}
 	if loaded {
 		return "probably Save leaves out a field that Step or Rows uses, or Load does not restore it, " +
 			"or two saved pointers refer to one value"
 	}
-	return "probably the game is not deterministic: it ranges over a map, reads the clock or a global variable, " +
-		"uses random numbers other than Tick.Rand, or starts a goroutine"
+	return def.Language.Choose("probably the game is not deterministic: it ranges over a map, reads the clock or a "+
+		"global variable, uses random numbers other than Tick.Rand, or starts a goroutine", outside)
+}
+
+// statesDiffer says that two saved states differ, and where.
+func statesDiffer(l *wording.Language, want, got []byte) string {
+	return l.Choose("saved bytes differ", "the states differ") + difference(l, want, got)
+}
+
+func rowsDiffer(l *wording.Language) string {
+	return l.Choose("rows differ although the saved bytes are equal",
+		"players are sent other values although the states are equal")
 }
 
 // difference says where two saved states differ first: the field where it has a name, else the byte.
-func difference(want, got []byte) string {
+func difference(l *wording.Language, want, got []byte) string {
 	var a, b any
 	if decode(want, &a) && decode(got, &b) {
-		if at := fieldOf("", a, b); at != "" {
+		if at := fieldOf(l, l.Choose("", "state"), a, b); at != "" {
 			return " in " + at
 		}
 	}
@@ -51,7 +65,7 @@ func decode(b []byte, v *any) bool {
 }
 
 // fieldOf is the path to the first value in which two documents differ, with both values; "" if there is none.
-func fieldOf(path string, a, b any) string {
+func fieldOf(l *wording.Language, path string, a, b any) string {
 	switch x := a.(type) {
 	case map[string]any:
 		y, ok := b.(map[string]any)
@@ -69,7 +83,7 @@ func fieldOf(path string, a, b any) string {
 		}
 		slices.Sort(names)
 		for _, n := range names {
-			if at := fieldOf(path+"."+n, x[n], y[n]); at != "" {
+			if at := fieldOf(l, path+"."+n, x[n], y[n]); at != "" {
 				return at
 			}
 		}
@@ -80,19 +94,19 @@ func fieldOf(path string, a, b any) string {
 			break
 		}
 		for i := range min(len(x), len(y)) {
-			if at := fieldOf(fmt.Sprintf("%s[%d]", path, i), x[i], y[i]); at != "" {
+			if at := fieldOf(l, fmt.Sprintf("%s[%d]", path, i), x[i], y[i]); at != "" {
 				return at
 			}
 		}
 		if len(x) != len(y) {
-			return fmt.Sprintf("%s, which has %d and %d entries", path, len(x), len(y))
+			return fmt.Sprintf("%s, which has %d and %d entries", l.Path(path), len(x), len(y))
 		}
 		return ""
 	}
 	if a == b {
 		return ""
 	}
-	return fmt.Sprintf("%s, which is %.100v and %.100v", path, a, b)
+	return fmt.Sprintf("%s, which is %.100v and %.100v", l.Path(path), a, b)
 }
 
 // visitChanges reports each value that differs between two states or saves, with its path and its new value. A value

@@ -120,7 +120,7 @@ func (r *reporter) note(format string, args ...any) {
 // toDev passes a text to "overtime dev", if that reads the report. For a game in TypeScript it reads the log.
 func (r *reporter) toDev(text string) bool {
 	r.t.Helper()
-	if _, rewords := r.t.(finding.Script); !underDev() || rewords {
+	if _, isScript := r.t.(finding.Script); !underDev() || isScript {
 		return false
 	}
 	if err := reportToDev(text); err != nil {

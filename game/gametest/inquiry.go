@@ -75,7 +75,8 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 		}
 		why := q.reason(m)
 		if why == mistake {
-			return fmt.Errorf("%s: %s (to allow rounding errors, set Options.Tolerance)", f.describe(m), q.advice(m))
+			return fmt.Errorf("%s: %s (to allow rounding errors, set %s)",
+				f.describe(m), q.advice(m), f.def.Language.Name("Options.Tolerance"))
 		}
 		if why == hiddenEntity && f.moves(m.column) {
 			q.suspectFixtures(m)
@@ -90,6 +91,7 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 // checkTallies fails for movement that is wrong too often, or because of a fixture. It judges the kinds of which at
 // least a sample of rows was compared.
 func (f *foresight) checkTallies(sample int, contactShare float64) error {
+	l := f.def.Language
 	if len(f.suspects) > 0 {
 		return f.suspects[0].err
 	}
@@ -107,11 +109,11 @@ func (f *foresight) checkTallies(sample int, contactShare float64) error {
 				"player is not sent; show them only if they are no secret", t.example[hiddenEntity])
 		case share(serverOnly) > maxHiddenShare:
 			return fmt.Errorf("%s: most of the time, the movement depends on what prediction lacks, such as "+
-				"Tick.Saved, a timer, or code that Tick.Predicting skips; keep what it needs in shown fields",
-				t.example[serverOnly])
+				"%s, a timer, or code that %s skips; keep what it needs in shown fields",
+				t.example[serverOnly], l.Choose("Tick.Saved", "a save"), l.Name("Tick.Predicting"))
 		case share(otherPlayers) > contactShare:
 			return fmt.Errorf("%s: it depends on other players' input; if players are meant to push or block each "+
-				"other, set Options.Contact", t.example[otherPlayers])
+				"other, set %s", t.example[otherPlayers], l.Name("Options.Contact"))
 		}
 	}
 	return nil
@@ -127,7 +129,8 @@ func (f *foresight) describe(m mismatch) string {
 	name, want, got := fmt.Sprintf("row %d of kind %s", m.id, kind.Name), fmt.Sprint(m.want), fmt.Sprint(m.got)
 	if d, ok := structs.Inspect(f.sim.Match); ok {
 		_, got = d.DescribeColumn(m.kind, m.field, m.got)
-		if name, want = d.DescribeColumn(m.kind, m.field, m.want); m.field == exists {
+		name, want = d.DescribeColumn(m.kind, m.field, m.want)
+		if name = f.def.Language.Path(name); m.field == exists {
 			name = "an element of " + name
 		}
 	} else if m.field != exists {
@@ -392,7 +395,7 @@ func (q *inquiry) advice(m mismatch) string {
 		fails := func(doc any) bool { return q.disagree(m, d.ideal, &experiment{state: encode(doc)}) }
 		if fails(d.server) {
 			return "it depends on settings that players are not sent; make them public only if they are no secret, " +
-				"and otherwise skip the code that uses them if Tick.Predicting is set"
+				"and otherwise skip the code that uses them if " + q.def.Language.Name("Tick.Predicting") + " is set"
 		}
 		at = needed(d.server, d.informed, fails)
 	}
@@ -402,14 +405,15 @@ func (q *inquiry) advice(m mismatch) string {
 // adviceAbout says that the client lacks a part of the state, which is nil if it is unknown.
 func (q *inquiry) adviceAbout(at statePath) string {
 	_, onStructs := structs.Inspect(q.sim.Match)
-	path := at.String()
+	l := q.def.Language
+	path := l.Path(at.String())
 	switch {
 	case onStructs && path != "":
 		return fmt.Sprintf(`it depends on the field %s, which the player is not sent, or not exactly; if it is a `+
-			`secret, skip the code that uses it if Tick.Predicting is set, and otherwise give it a show tag (own is `+
-			`enough)`, path[1:])
+			`secret, skip the code that uses it if %s is set, and otherwise give it %s`,
+			path[1:], l.Name("Tick.Predicting"), l.Choose("a show tag (own is enough)", ".show('own')"))
 	case onStructs:
-		return "probably it depends on a field without a show tag"
+		return "probably it depends on a field without " + l.Choose("a show tag", ".show()")
 	case path != "":
 		return fmt.Sprintf("Step needs %s of the state, which See does not restore from the rows", path)
 	}

@@ -11,11 +11,14 @@ import (
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
 	"github.com/overtime-server/overtime/game/internal/running"
+	"github.com/overtime-server/overtime/game/internal/wording"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 // inspection collects findings and advice from the runs of verify. A nil inspection does nothing.
 type inspection struct {
+	language *wording.Language
+
 	found  []finding.Finding
 	played game.Match // at the end of the last run
 
@@ -50,7 +53,8 @@ func (in *inspection) unchecked() []string {
 		return in.skipped
 	}
 	return append(slices.Clip(in.skipped), "these commands never succeeded in the random matches, so what they do is "+
-		"not checked: "+strings.Join(never, ", ")+"; generate valid ones in Options.Commands")
+		"not checked: "+strings.Join(never, ", ")+"; "+
+		in.language.Choose("generate valid ones in Options.Commands", "let a bot send them, or use overtime/test"))
 }
 
 // readGame applies the rules that need no tick. src may be nil.
@@ -124,7 +128,8 @@ func (in *inspection) tryConversions(m inspect.Match, o Options) {
 	case list := <-done:
 		in.add(list)
 	case <-time.After(conversionTimeout):
-		in.incomplete = errors.New("its ConvertOldSave does not return for a made-up save, in which any field may be zero")
+		in.incomplete = errors.New(in.language.Choose("its ConvertOldSave", "the function of its playerSave") +
+			" does not return for a made-up save, in which any field may be zero")
 	}
 }
 

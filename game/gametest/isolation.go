@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/hosting"
+	"github.com/overtime-server/overtime/game/internal/wording"
 )
 
 // An engineStarter is the test of a game whose logic runs in other processes, the engines. Matches share those.
@@ -58,7 +59,7 @@ func verifyNeighbors(engines engineStarter, def game.Def, setup game.Setup, o Op
 			if tick < 0 || tick >= o.Ticks {
 				continue
 			}
-			if what := alone[i][tick].difference(shared[i].play()); what != "" {
+			if what := alone[i][tick].difference(def.Language, shared[i].play()); what != "" {
 				return fmt.Errorf("seed %d, tick %d: something passes from one match to another. Between a match on "+
 					"a new engine and the same match beside others, %s: %s", setups[i].Seed, shared[i].Tick, what,
 					usualCause(&def, false))
@@ -134,15 +135,15 @@ type tickRecord struct {
 }
 
 // difference names the first thing in which two records differ, or returns "".
-func (a tickRecord) difference(b tickRecord) string {
+func (a tickRecord) difference(l *wording.Language, b tickRecord) string {
 	if !bytes.Equal(a.state, b.state) {
-		return "saved bytes differ" + difference(a.state, b.state)
+		return statesDiffer(l, a.state, b.state)
 	}
 	if !slices.Equal(a.outputs, b.outputs) {
 		return outputDifference(a.outputs, b.outputs, "")
 	}
 	if !bytes.Equal(a.rows, b.rows) {
-		return "rows differ although the saved bytes are equal"
+		return rowsDiffer(l)
 	}
 	return ""
 }

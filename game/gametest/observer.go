@@ -39,7 +39,8 @@ func (w *observer) findings() []finding.Finding {
 			Rule: "result-size", Symbol: stateSymbol(w.sim.Match),
 			Problem:     fmt.Sprintf("a result has %d bytes, and players are sent at most %d", size, game.MaxSend),
 			Consequence: "players get an error instead of the result",
-			Fix:         "keep the details in the state, or send them to your backend with t.Emit",
+			Fix: "keep the details in the state, or send them to your backend with t." +
+				w.sim.Def.Language.Name("Emit"),
 		})
 	}
 	return append(w.found, w.shots.findings()...)

@@ -14,7 +14,8 @@ func (s *Sim) checkCommand(data []byte) {
 	if len(data) > s.Def.CommandLimit() {
 		advice := ""
 		if !s.Def.LargePayloads {
-			advice = fmt.Sprintf(", or %d with LargePayloads in the game's definition", game.MaxLargePayload)
+			advice = fmt.Sprintf(", or %d with %s in the game's definition",
+				game.MaxLargePayload, s.Def.Language.Name("LargePayloads"))
 		}
 		s.warnOfSize("a command is too long for clients to send", s.Def.CommandLimit(), advice)
 	}

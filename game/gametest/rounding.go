@@ -120,7 +120,7 @@ func (r *rounding) findings(def game.Def, setup game.Setup, o Options) (list []f
 			list = append(list, finding.Finding{
 				Rule: "rounding", Symbol: f.Symbol,
 				Problem: fmt.Sprintf("%s changes by about %.2g in a tick, and is rounded to steps of %.3g after each",
-					f.Path, t.sum/float64(t.small)/f.Scale, 1/f.Scale),
+					def.Language.Path(f.Path), t.sum/float64(t.small)/f.Scale, 1/f.Scale),
 				Consequence: "rounding undoes every such change, so the value stands still",
 				Fix:         "give it a larger scale, or add up the exact value in another field and copy it to this one",
 			})

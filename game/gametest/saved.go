@@ -92,7 +92,7 @@ func verifyOne(def game.Def, k *Saved, o Options) error {
 			return fmt.Errorf("tick %d: %w", first.Tick, err)
 		}
 		if def.Exact && !bytes.Equal(save, second.Match.Save(nil)) {
-			return fmt.Errorf("tick %d: saved bytes differ%s: %s", first.Tick, difference(save, second.Match.Save(nil)),
+			return fmt.Errorf("tick %d: %s: %s", first.Tick, statesDiffer(def.Language, save, second.Match.Save(nil)),
 				usualCause(&def, true))
 		}
 		if err := second.reload(); err != nil {

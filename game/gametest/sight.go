@@ -73,6 +73,7 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 		compared, strays = compared || len(f.rows) > 0 || f.reported, strays || f.strays
 		whole = whole || compared && f.alone
 	}
+	predicted := def.Language.Choose("a field tagged predict", "a field with .show('predict')")
 	switch {
 	case compared && !whole:
 		in.skip("prediction is checked only for movement, because no player who is alone has anything to predict")
@@ -83,12 +84,12 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 		return errors.New("client-side prediction: the match's See never marks the player's own row (Sight.Mine), " +
 			"so nothing is predicted")
 	case strays || !commands:
-		return errors.New("client-side prediction: no player ever has an element of their own in a field tagged " +
-			"predict, so nothing is predicted: add one, and set its field that is tagged player or owner to their " +
-			"number")
+		return errors.New("client-side prediction: no player ever has an element of their own in " + predicted +
+			", so nothing is predicted: add one, and set its field that is tagged player or owner to their number")
 	}
-	in.skip("prediction is not checked, because no random match got an element in a field tagged predict; " +
-		"generate commands that get further in Options.Commands")
+	in.skip("prediction is not checked, because no random match got an element in " + predicted + "; " +
+		def.Language.Choose("generate commands that get further in Options.Commands",
+			"let a bot send commands that get further"))
 	return nil
 }
 
@@ -210,7 +211,8 @@ func (f *foresight) checkStored() error {
 func (f *foresight) tryReached(o Options) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("after random commands, the game panics with %q; Verify shows where", fmt.Sprint(p))
+			err = fmt.Errorf(f.def.Language.Choose("after random commands, the game panics with %q; Verify shows where",
+				"after random commands, the game fails with %q"), fmt.Sprint(p))
 		}
 	}()
 	return f.runReached(o)
@@ -266,7 +268,8 @@ func (f *foresight) follow(s *Sim) (err error) {
 	f.stride = 0
 	clear(f.states)
 	if f.player, err = predict.New(f.def, f.publicSetup()); err != nil {
-		return fmt.Errorf("with the settings that players are sent (Def.PublicSettings): %w", err)
+		return fmt.Errorf("with the settings that players are sent%s: %w",
+			f.def.Language.Choose(" (Def.PublicSettings)", ""), err)
 	}
 	return nil
 }
@@ -515,7 +518,8 @@ func (f *foresight) drift(me uint32) (err error) {
 	defer func() {
 		then.sights[me] = was
 		if p := recover(); p != nil {
-			err = fmt.Errorf("extrapolated positions, as a player on a slow connection sees them, cause a panic: %v", p)
+			err = fmt.Errorf("extrapolated positions, as a player on a slow connection sees them, cause %s: %v",
+				f.def.Language.Choose("a panic", "an exception"), p)
 			f.player, _ = predict.New(f.def, f.publicSetup())
 		}
 	}()

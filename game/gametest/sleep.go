@@ -68,6 +68,7 @@ func (s *Sim) checkAbsence() error {
 		last = min(last, s.Tick+max(1, s.ticksUntil(date))-1)
 	}
 	state, before := s.Match.Save(nil), s.effects()
+	l := s.Def.Language
 	for steps := 1; s.Tick < last && !s.Ended; steps++ {
 		if steps == sleepSteps {
 			s.Tick = last - 1
@@ -75,12 +76,13 @@ func (s *Sim) checkAbsence() error {
 		s.Step()
 		switch now := s.Match.Save(nil); {
 		case !bytes.Equal(state, now):
-			return fmt.Errorf(
-				"NextDeadline returned %d, but Step changed the state earlier, without an event or input "+
-					"(compare Tick.N instead of counting ticks): %s", deadline, difference(state, now))
+			return fmt.Errorf("%s returned %d, but %s changed the state earlier, without an event or input "+
+				"(compare %s instead of counting ticks): %s",
+				l.Name("NextDeadline"), deadline, l.Name("Step"), l.Name("Tick.N"), difference(l, state, now))
 		case s.effects() != before:
-			return fmt.Errorf("NextDeadline returned %d, but Step acted earlier, without an event or input: "+
-				"it sent, emitted, called, ended, or used Tick.Rand or Tick.NewID", deadline)
+			return fmt.Errorf("%s returned %d, but %s acted earlier, without an event or input: "+
+				"it sent, emitted, called, ended, or used %s or %s",
+				l.Name("NextDeadline"), deadline, l.Name("Step"), l.Name("Tick.Rand"), l.Name("Tick.NewID"))
 		}
 	}
 	return nil

@@ -28,6 +28,7 @@ import (
 // changed while Def.Version has not. See Options.Strict and Options.Dropped.
 func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 	t.Helper()
+	thisTest := def.Language.Choose("this test", "overtime test")
 	files, err := readVersions(def, dir, o)
 	if err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
@@ -40,9 +41,9 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 		}
 	}
 	if v, found := missingVersion(def, o.Saved); found && v != 0 && v != def.Version { // those two fail Def.Validate
-		t.Errorf("game %s: Def.Loads lists version %d, but %s is missing; "+
-			"run this test once on that version's source, and keep the file that it writes",
-			def.Name, v, versionPath(dir, v))
+		t.Errorf("game %s: %s lists version %d, but %s is missing; "+
+			"run %s once on that version's source, and keep the file that it writes",
+			def.Name, def.Language.Name("Def.Loads"), v, versionPath(dir, v), thisTest)
 		return
 	}
 	r := newReporter(t, o)
@@ -61,7 +62,7 @@ func CheckVersions(t testing.TB, def game.Def, dir string, o Options) {
 	}
 	if def.Saves && len(files) > 0 && files[0].Version < def.Version && files[0].Storage.Name == "" {
 		r.warn(fmt.Sprintf("changes to saves since version %d are not checked, because %s has no types; to add them, "+
-			"run this test on that version's source with this release of Overtime", files[0].Version, files[0].path))
+			"run %s on that version's source with this release of Overtime", files[0].Version, files[0].path, thisTest))
 	}
 	if err := b.record(r, o, versionPath(dir, def.Version)); err != nil {
 		t.Errorf("game %s: %v", def.Name, err)
@@ -112,8 +113,8 @@ func readVersions(def game.Def, dir string, o Options) (list []versionFile, err 
 	}
 	if previous != 0 && !def.CanLoad(previous) && !slices.Contains(o.Dropped, stateName(previous)) {
 		return nil, fmt.Errorf("version %d does not load version %d, whose matches and worlds would not continue: "+
-			"add %[2]d to Def.Loads, or %q to Options.Dropped if they may end",
-			def.Version, previous, stateName(previous))
+			"add %[2]d to %s, or %q to %s if they may end", def.Version, previous,
+			def.Language.Name("Def.Loads"), stateName(previous), def.Language.Name("Options.Dropped"))
 	}
 	slices.SortFunc(list, func(a, b versionFile) int { return cmp.Compare(b.Version, a.Version) })
 	return list, nil
@@ -175,8 +176,8 @@ func (b *build) record(r *reporter, o Options, path string) error {
 		now.Saved, now.Aim = old.Saved, old.Aim
 	case sameTypes && b.def.Exact && diverged:
 		r.warn(fmt.Sprintf("%s is updated, because the test's match has played differently. If you have changed "+
-			"the logic since version %d was deployed, raise Def.Version, or standbys and replays will diverge.",
-			path, k.Version))
+			"the logic since version %d was deployed, raise %s, or standbys and replays will diverge.",
+			path, k.Version, b.def.Language.Name("Def.Version")))
 	}
 	if bytes.Equal(now.encode(), old.encode()) {
 		return nil

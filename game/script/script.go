@@ -20,7 +20,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
-	"github.com/overtime-server/overtime/game/script/internal/checking"
 	"github.com/overtime-server/overtime/game/script/internal/child"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/script/internal/engine"
@@ -158,7 +157,7 @@ func (p *Program) declare(text []byte) (err error) {
 			return func(party logic.Party) logic.Session { return tenant.Open(party) }
 		})
 		if err := def.WithDefaults().Validate(); err != nil {
-			return errors.New(checking.Reword(declared, err.Error()))
+			return err
 		}
 		p.defs = append(p.defs, def)
 	}

@@ -149,6 +149,11 @@ func TestMistakesInTheDeclaration(t *testing.T) {
 		rules("def: { name: 'G!', version: 1 }"):           "G!",
 		rules("def: { name: 'g', version: 1, saves: true }, handlers: [o.playerSave(o.nothing)]"): "0 places",
 
+		rules("def: { name: 'g', version: 1, minClient: 2 }"): "def.minClient is 2, must be at most def.version, 1",
+		rules("def: { name: 'Def.Hz', version: 1 }"):          `game "Def.Hz": def.name must consist`,
+		rules(def + ", inputDelay: 50"):                       "to prediction; add .show('predict') to a list",
+		fields("myGold: o.int32.show('own')"):                 "myGold: own needs an owner; add a field like number:",
+
 		fields("n: o.int32.show('al')"):                   `Match.n: unknown word "al"`,
 		fields(strings.Replace(near, "'id'", "'all'", 1)): "like id: uint32.show('id') or number: uint32.show('player')",
 		fields(near):                                     "def.near is unset; set it like { cell: 800, reach: 600 }",

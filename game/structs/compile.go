@@ -110,8 +110,9 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 		list = inputMembers(n, list)
 	}
 	if len(list) == 0 {
-		return nil, mistake(at.path,
-			"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n))
+		return nil, worded(at.path,
+			"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n),
+			"no field of "+titleOf(n.typ)+" is shown; add .show('all') to those that players see"+spatialHint(n))
 	}
 	owner, team, err := roles(list, at)
 	if err != nil {

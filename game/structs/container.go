@@ -40,8 +40,9 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 	if t.has(wordNear) {
 		tb.x, tb.y = coordinate(tb.elem, wordX, "X", inner), coordinate(tb.elem, wordY, "Y", inner)
 		if tb.x == nil || tb.y == nil {
-			return nil, mistake(at.path,
-				"near needs a position; show numbers named X and Y or a vector, or tag two with x and y")
+			return nil, worded(at.path,
+				"near needs a position; show numbers named X and Y or a vector, or tag two with x and y",
+				"near needs a position; show numbers named x and y or a vector, or two with the words x and y")
 		}
 	}
 	if err := c.planPrediction(tb, t, inner); err != nil {
@@ -102,7 +103,11 @@ func (t *table) findKey(list []member, show tag, at location, perElement bool) (
 	for _, m := range list {
 		t.keyIsID = t.keyIsID || m.show.has(wordID)
 	}
-	const fix = ` needs elements with a key; add a field like ID uint32 show:"id" or Number uint32 show:"player"`
+	lacksKey := func(word string) error {
+		what := word + " needs elements with a key; add a field like "
+		return worded(t.path, what+`ID uint32 show:"id" or Number uint32 show:"player"`,
+			what+"id: uint32.show('id') or number: uint32.show('player')")
+	}
 	needsKey := show.words & tableWords
 	if perElement {
 		needsKey |= show.words & (wordOwn | wordTeam)
@@ -110,11 +115,12 @@ func (t *table) findKey(list []member, show tag, at location, perElement bool) (
 	single := t.of.kind == reflect.Struct || t.of.kind == reflect.Pointer
 	switch {
 	case t.key == nil && t.of.kind == reflect.Slice && needsKey != 0 && !(needsKey == wordPredict && t.depth > 1):
-		return mistake(t.path, needsKey.first()+fix)
+		return lacksKey(needsKey.first())
 	case t.past && t.key == nil && !single:
-		return mistake(t.path, "past"+fix)
+		return lacksKey("past")
 	case t.past && t.depth > 1 && !t.keyIsID:
-		return mistake(t.path, `past inside another list needs a field like ID uint32 show:"id"`)
+		return worded(t.path, `past inside another list needs a field like ID uint32 show:"id"`,
+			"past inside another list needs a field like id: uint32.show('id')")
 	}
 	return nil
 }

@@ -105,8 +105,9 @@ func (c *controls) addField(f field, path string) error {
 	case spatialInput(f) != 0:
 		return c.addComponents(x, path)
 	case word != "" && (word != "angle" || !f.isFloat()) && (word != "press" || f.kind != reflect.Bool):
-		return mistake(path, `the input tags are input:"angle" on a float, input:"press" on a bool, input:"vector" `+
-			`and input:"rotation"`)
+		return worded(path, `the input tags are input:"angle" on a float, input:"press" on a bool, input:"vector" `+
+			`and input:"rotation"`,
+			".input takes 'angle' on a float, 'press' on a bool, 'vector' and 'rotation'")
 	case f.kind == reflect.Bool:
 		x.code, x.index = "b", c.buttons
 		if c.buttons++; word == "press" {
@@ -119,8 +120,10 @@ func (c *controls) addField(f field, path string) error {
 	case f.kind == reflect.Int8 || f.kind == reflect.Uint8 || f.kind == reflect.Int16:
 		x.code = "i"
 	default:
-		return mistake(path, "an input field is a bool, a float, an int8, a uint8 or an int16, or has the tag "+
-			`input:"vector" or input:"rotation"; send the rest in commands`)
+		return worded(path, "an input field is a bool, a float, an int8, a uint8 or an int16, or has the tag "+
+			`input:"vector" or input:"rotation"; send the rest in commands`,
+			"an input field is a bool, a float, an int8, a uint8 or an int16, or has .input('vector') or "+
+				".input('rotation'); send the rest in commands")
 	}
 	c.fields = append(c.fields, x)
 	return nil

@@ -88,7 +88,8 @@ func (m *match) ConversionFindings(varied bool) (list []finding.Finding) {
 			}
 			list = append(list, finding.Finding{
 				Rule: "conversion", Symbol: finding.SymbolOf(t, "ConvertOldSave"),
-				Problem:     nameOf(t) + ".ConvertOldSave changes a save that it has already converted" + change(once, twice),
+				Problem: nameOf(t) + m.rules.Def.Language.Choose(".ConvertOldSave", ": the function of playerSave") +
+					" changes a save that it has already converted" + change(once, twice),
 				Consequence: "it runs whenever a save is read, so players gain or lose that much again at every visit",
 				Fix:         "set the old field to zero once it is converted, or record in the save that it is up to date",
 			})

@@ -14,6 +14,7 @@ import (
 
 // StateFindings implements inspect.Match.
 func (m *match) StateFindings() (list []finding.Finding) {
+	l := m.rules.Def.Language
 	for _, t := range m.layout.root.children {
 		kept := slices.ContainsFunc(m.kept, func(f field) bool { return f.node == t.of })
 		if !kept || t.of.kind != reflect.Slice || t.key == nil || t.keyIsID {
@@ -23,9 +24,11 @@ func (m *match) StateFindings() (list []finding.Finding) {
 			list = append(list, finding.Finding{
 				Rule: "rejoin", Symbol: m.layout.symbolAt(t.path),
 				Problem: fmt.Sprintf("%s is kept between rounds, and has player %d twice",
-					strings.TrimSuffix(t.path, "[]"), player),
-				Consequence: "Join runs for everybody in each round, so every round adds another copy of each player",
-				Fix:         "in Join, append an element only if the list has none for that player",
+					l.Path(strings.TrimSuffix(t.path, "[]")), player),
+				Consequence: l.Name("Join") + " runs for everybody in each round, so every round adds another copy of " +
+					"each player",
+				Fix: l.Choose("in Join, append", "in join, add") +
+					" an element only if the list has none for that player",
 			})
 		}
 	}

@@ -60,7 +60,7 @@ func (m *match) wireFindings(shownTypes map[reflect.Type]bool) (list []finding.F
 		}
 		m.wire.visitStructs(root, func(t reflect.Type) {
 			if !shownTypes[t] {
-				list = append(list, m.wire.omittedFindings(t, what)...)
+				list = append(list, m.omittedFindings(t, what)...)
 			}
 		})
 	})
@@ -81,8 +81,8 @@ func (w wireTypes) visitStructs(t reflect.Type, visit func(reflect.Type)) {
 }
 
 // omittedFindings reports the fields that a struct leaves out although none of its tags names an audience.
-func (w wireTypes) omittedFindings(t reflect.Type, what string) []finding.Finding {
-	sent := w[t]
+func (m *match) omittedFindings(t reflect.Type, what string) []finding.Finding {
+	sent, l := m.wire[t], m.rules.Def.Language
 	if len(sent) == 0 || slices.ContainsFunc(sent, func(f wireField) bool {
 		return f.show.words == 0 || f.show.has(wordAll|wordOwn|wordTeam) || len(f.index) > 1
 	}) {
@@ -97,31 +97,39 @@ func (w wireTypes) omittedFindings(t reflect.Type, what string) []finding.Findin
 	if omitted == nil {
 		return nil
 	}
+	first := omitted[0]
+	for i, name := range omitted {
+		omitted[i] = l.Field(name)
+	}
 	names := strings.Join(omitted, ", ")
 	return []finding.Finding{{
-		Rule: "untagged", Symbol: finding.SymbolOf(t, omitted[0]),
-		Problem: fmt.Sprintf("%s.%s is tagged %s, and a struct with a show tag sends only its tagged fields",
-			nameOf(t), sent[0].goName, sent[0].show.words.first()),
+		Rule: "untagged", Symbol: finding.SymbolOf(t, first),
+		Problem: fmt.Sprintf(l.Choose("%s.%s is tagged %s, and a struct with a show tag sends only its tagged fields",
+			"%s.%s has .show('%s'), and a struct with .show() on a field sends only such fields"),
+			nameOf(t), l.Field(sent[0].goName), sent[0].show.words.first()),
 		Consequence: "in clients, the " + what + " lacks " + names,
-		Fix:         `tag ` + names + ` with show:"all", or with json:"-" what is to stay on the server`,
+		Fix: fmt.Sprintf(l.Choose(`tag %s with show:"all", or with json:"-" what is to stay on the server`,
+			"add .show('all') to %s, or send a struct without them"), names),
 	}}
 }
 
 // listFindings reports slices whose elements need an identity.
 func (m *match) listFindings() (list []finding.Finding) {
+	l := m.rules.Def.Language
 	m.layout.root.walk(func(t *table) {
 		if t.of.kind != reflect.Slice || t.key != nil || len(t.shown.members) == 0 || t.shown.tag.has(spatialWords) {
 			return
 		}
-		name := strings.TrimSuffix(t.path, "[]")
+		name := l.Path(strings.TrimSuffix(t.path, "[]"))
 		f := finding.Finding{
 			Rule: "id", Symbol: m.layout.symbolAt(t.path),
-			Fix: "add ID uint32 `show:\"id\"` to " + cmp.Or(nameOf(t.elem.typ), "the elements") +
-				" and set it with t.NewID(), or use an array if no element is ever removed",
+			Fix: fmt.Sprintf(l.Choose("add ID uint32 `show:\"id\"` to %s and set it with t.NewID()",
+				"add id: uint32.show('id') to %s and set it with t.newID()"),
+				cmp.Or(nameOf(t.elem.typ), "the elements")) + ", or use an array if no element is ever removed",
 		}
 		switch {
 		case t.sees != nil:
-			f.Problem = "Sees hides elements of " + name + ", which have no id"
+			f.Problem = l.Name("Sees") + " hides elements of " + name + ", which have no id"
 			f.Consequence = "clients are sent the elements' indexes, and can count the hidden ones"
 		case slices.ContainsFunc(t.parts, (*part).interpolates):
 			f.Problem = "the elements of " + name + " have linear fields, but no id"
@@ -141,6 +149,7 @@ func (p *part) interpolates() bool {
 // parentFindings reports an untagged field whose type has show tags that serve no other purpose. A type of another
 // package, or a save, may have them for another game.
 func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding.Finding) {
+	l := m.rules.Def.Language
 	var walk func(n *node)
 	walk = func(n *node) {
 		for _, f := range n.fields {
@@ -169,10 +178,11 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			}
 			list = append(list, finding.Finding{
 				Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
-				Problem: fmt.Sprintf("%s.%s has no show tag, although %s in it has one",
-					nameOf(n.typ), f.name, tags[0].name),
-				Consequence: "clients receive nothing of " + f.name,
-				Fix:         `tag ` + f.name + ` too, as with show:"all", or remove the tags within it`,
+				Problem: fmt.Sprintf("%s.%s has no %s, although %s in it has one",
+					nameOf(n.typ), l.Field(f.name), l.Choose("show tag", ".show()"), l.Field(tags[0].name)),
+				Consequence: "clients receive nothing of " + l.Field(f.name),
+				Fix: fmt.Sprintf(l.Choose(`tag %s too, as with show:"all", or remove the tags within it`,
+					"add .show('all') to %s, or remove .show() within it"), l.Field(f.name)),
 			})
 		}
 	}

@@ -166,7 +166,8 @@ func (s *schema) bindFields(n *node, path string) error {
 	for i := range n.fields {
 		f := &n.fields[i]
 		if byName[f.savedName()] != nil {
-			return mistake(path+"."+f.name, "another field is also saved as "+f.savedName()+"; change the save tag")
+			return worded(path+"."+f.name, "another field is also saved as "+f.savedName()+"; change the save tag",
+				"another field is saved under the same name; change .savedAs()")
 		}
 		byName[f.savedName()] = f
 	}

@@ -42,7 +42,7 @@ type rules struct {
 func (r *rules) game() game.Def {
 	def := r.Def
 	p, err := r.prepare(&def)
-	if err != nil {
+	if err = def.Language.Explain(err); err != nil {
 		def.Err = err
 		def.New = func(game.Setup) (game.Match, error) { return nil, err }
 		return def

@@ -14,7 +14,8 @@ import (
 // declareMigration adds a migration to those of the game, in the order of their versions.
 func (p *program) declareMigration(m *migration, path string) error {
 	if m.version < 2 || m.version > p.rules.Def.Version {
-		return mistake(path, "its version must be from 2 to Def.Version; raise Def.Version for a new migration")
+		return worded(path, "its version must be from 2 to Def.Version; raise Def.Version for a new migration",
+			"its version must be from 2 to def.version; raise def.version for a new migration")
 	}
 	p.migrations = append(p.migrations, m)
 	slices.SortFunc(p.migrations, func(a, b *migration) int { return cmp.Compare(a.version, b.version) })

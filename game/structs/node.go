@@ -1,9 +1,10 @@
 package structs
 
 import (
-	"errors"
 	"reflect"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/wording"
 )
 
 // node describes the memory layout of a Go type. Reflection builds it once; ticks use only its offsets.
@@ -31,7 +32,15 @@ type field struct {
 }
 
 // mistake is a start-up error: where it is, what is wrong and how to fix it.
-func mistake(path, what string) error { return errors.New(path + ": " + what) }
+func mistake(path, what string) error { return worded(path, what, what) }
+
+// worded is a mistake that an author of TypeScript needs in other words.
+func worded(path, inGo, inTypeScript string) error {
+	if inBrowser { // a server has refused the game before, so the module does without the second text
+		return &wording.Mistake{Path: path, Go: inGo}
+	}
+	return &wording.Mistake{Path: path, Go: inGo, TypeScript: inTypeScript}
+}
 
 const skipHint = `; add the tag save:"-" if the field can be rebuilt from the others`
 

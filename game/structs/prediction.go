@@ -35,8 +35,9 @@ func (c *compiler) planPrediction(t *table, show tag, at location) error {
 		t.center = [2]*ref{x, y}
 	}
 	if t.radius > 0 && t.center[0] == nil {
-		return mistake(t.path, "predict with a distance needs a position; show numbers named X and Y, or tag two "+
-			"with x and y")
+		return worded(t.path, "predict with a distance needs a position; show numbers named X and Y, or tag two "+
+			"with x and y",
+			"predict with a distance needs a position; show numbers named x and y, or two with the words x and y")
 	}
 	for outer := t.outer; outer != nil && t.past; outer = outer.outer {
 		if outer.radius > 0 {
@@ -88,9 +89,11 @@ type inputField struct {
 func (c *compiler) addInput(n *node, t tag, at location) error {
 	switch {
 	case n.kind != reflect.Struct || t.has(tableWords):
-		return mistake(at.path, "input applies to a field of the type that Rules.Input declares")
+		return worded(at.path, "input applies to a field of the type that Rules.Input declares",
+			"input applies to a field of the type of the rules' input")
 	case at.owner == nil:
-		return mistake(at.path, `input needs an owner; add a field like Number uint32 show:"player" beside it`)
+		return worded(at.path, `input needs an owner; add a field like Number uint32 show:"player" beside it`,
+			"input needs an owner; add a field like number: uint32.show('player') beside it")
 	}
 	f := inputField{n.typ, at.path, at.offset, at.owner}
 	c.inputs, at.table.inputs = append(c.inputs, f), append(at.table.inputs, f)

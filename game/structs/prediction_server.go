@@ -12,22 +12,30 @@ import (
 // maxInputDelay bounds Rules.InputDelay, in ms. It is within what lag compensation can look back by default.
 const maxInputDelay = 200
 
+func (p *program) viewpointAdvice() string {
+	return "show a struct for each player with a field like " + p.rules.Def.Language.Choose(
+		`Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`,
+		"number: uint32.show('player') and numbers named x and y")
+}
+
 // checkPrediction reports the mistakes that only the tags and the rules together show.
 func (p *program) checkPrediction() error {
 	r, l := &p.rules, p.layout
 	for _, f := range l.inputs {
 		if n := r.Input.controls.node; n == nil || n.typ != f.typ {
-			return mistake(f.path, "input applies to a field of the type that Rules.Input declares")
+			return worded(f.path, "input applies to a field of the type that Rules.Input declares",
+				"input applies to a field of the type of the rules' input")
 		}
 	}
+	lang := r.Def.Language
 	switch {
 	case r.InputDelay < 0 || r.InputDelay > maxInputDelay:
-		return fmt.Errorf("Rules.InputDelay is %d ms, must be 0 to %d", r.InputDelay, maxInputDelay)
+		return fmt.Errorf("%s is %d ms, must be 0 to %d", lang.Name("Rules.InputDelay"), r.InputDelay, maxInputDelay)
 	case r.InputDelay > 0 && !l.predict:
-		return errors.New("Rules.InputDelay applies to prediction; tag a list with predict, or remove it")
+		return errors.New(lang.Name("Rules.InputDelay") + " applies to prediction; " +
+			lang.Choose("tag a list with predict", "add .show('predict') to a list") + ", or remove it")
 	case l.predictsNearby && len(l.viewpoints) == 0 && r.Look == nil:
-		return errors.New(`a list is predicted within a distance, but players have no position; show a struct for ` +
-			`each player with a field like Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`)
+		return errors.New("a list is predicted within a distance, but players have no position; " + p.viewpointAdvice())
 	case l.reportsPrediction() && r.Input.controls.buttons == numButtons:
 		return errors.New("a game that predicts other players and has a list tagged past can have only 15 bools " +
 			"in its input; send the rest in commands")

@@ -66,13 +66,16 @@ func (c *compiler) restrict(t tag, at location, owner, team *ref) (g *guard, inn
 	switch inner = owner != nil || team != nil; {
 	case around && inner:
 		return nil, false,
-			mistake(at.path, word.first()+" is ambiguous: both this value and a struct around it name an "+
-				`owner; tag one of those fields show:"all" instead, or move `+word.first()+" to the value's fields")
+			worded(at.path, word.first()+" is ambiguous: both this value and a struct around it name an "+
+				`owner; tag one of those fields show:"all" instead, or move `+word.first()+" to the value's fields",
+				word.first()+" is ambiguous: both this value and a struct around it name an owner; give one of those "+
+					"fields .show('all') instead, or move "+word.first()+" to the value's fields")
 	case around:
 		owner, team = at.owner, at.team
 	case !inner:
-		return nil, false, mistake(at.path,
-			word.first()+` needs an owner; add a field like Number uint32 show:"player"`)
+		return nil, false, worded(at.path,
+			word.first()+` needs an owner; add a field like Number uint32 show:"player"`,
+			word.first()+" needs an owner; add a field like number: uint32.show('player')")
 	}
 	want := guard{outer: at.guard, word: word}
 	if team != nil {

@@ -47,8 +47,10 @@ func checkNotKept(n *node, path string) error {
 	}
 	for _, f := range n.fields {
 		if _, tagged := lookup(f.tag, "round"); tagged {
-			return mistake(path+"."+f.name, `round:"keep" is for the fields of the state itself; `+
-				`keep the whole field that contains this one, and reset the rest in Start`)
+			return worded(path+"."+f.name, `round:"keep" is for the fields of the state itself; `+
+				`keep the whole field that contains this one, and reset the rest in Start`,
+				".keep() is for the fields of the state itself; keep the whole field that contains this one, and "+
+					"reset the rest in start")
 		}
 		if err := checkNotKept(f.node, path+"."+f.name); err != nil {
 			return err

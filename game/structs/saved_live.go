@@ -38,13 +38,14 @@ type writtenSave struct {
 
 func (p *program) declareSave(h *callback, def *game.Def) error {
 	if !def.Saves || h.argument.Kind() != reflect.Struct {
-		return mistake("PlayerSave of "+titleOf(h.argument),
-			"set Def.Saves, and let it return a pointer to a struct")
+		return worded(def.Language.Name("PlayerSave")+" of "+titleOf(h.argument),
+			"set Def.Saves, and let it return a pointer to a struct", "set def.saves, and give it a struct")
 	}
 	for f := range h.argument.Fields() {
 		if t, _ := parseTag(f.Tag, ""); t.has(wordPlayer | wordOwner | wordID) { // compile has reported any error
-			return mistake(nameOf(h.argument)+"."+f.Name,
-				"it is valid only in one match; keep it outside the struct of PlayerSave")
+			return worded(nameOf(h.argument)+"."+f.Name,
+				"it is valid only in one match; keep it outside the struct of PlayerSave",
+				"it is valid only in one match; keep it outside the struct of playerSave")
 		}
 	}
 	p.playerSave, p.firstSave = h, sync.OnceValue(p.makeFirstSave)

@@ -42,11 +42,13 @@ func (l *layout) declareSees(typ reflect.Type, sees seesFunc) error {
 
 func (t *table) declareSees(typ reflect.Type, sees seesFunc) (found bool, err error) {
 	if name := t.shown.inlined(typ); name != "" {
-		return false, mistake(t.path+"."+name, "Sees cannot hide a struct that is part of another; make it a pointer")
+		return false, worded(t.path+"."+name, "Sees cannot hide a struct that is part of another; make it a pointer",
+			"sees cannot hide a struct that is part of another; make it optional")
 	}
 	if found = t.elem.typ == typ; found {
 		if t.sees = sees; t.hasNear() {
-			return false, mistake(t.path, "Sees replaces the tag near; remove the tag, and test the distance in Sees")
+			return false, worded(t.path, "Sees replaces the tag near; remove the tag, and test the distance in Sees",
+				"sees replaces the word near; remove that, and test the distance in sees")
 		}
 	}
 	for _, child := range t.children {

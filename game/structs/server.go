@@ -42,12 +42,12 @@ func (p *program) prepareServer(def *game.Def) error {
 	r := &p.rules
 	p.saveTypes = new(sync.Map)
 	if p.layout.near && def.Near == (game.Interest{}) {
-		return errors.New(
-			"a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}")
+		return errors.New(def.Language.Choose(
+			"a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}",
+			"a list has .show('near'), but def.near is unset; set it like { cell: 800, reach: 600 }"))
 	}
 	if p.layout.near && len(p.layout.viewpoints) == 0 && r.Look == nil {
-		return errors.New(`a list is tagged near, but players have no viewpoint; show a struct for each player ` +
-			`with a field like Number uint32 show:"player" and numbers named X and Y, or set Rules.Look`)
+		return errors.New("a list is tagged near, but players have no viewpoint; " + p.viewpointAdvice())
 	}
 	if err := errors.Join(p.checkPrediction(), p.declareHandlers(def), p.declareRounds(def)); err != nil {
 		return err
@@ -72,7 +72,8 @@ func (p *program) prepareServer(def *game.Def) error {
 		}
 	}
 	if r.Renamed != nil && !def.Renames {
-		return errors.New("Rules.Renamed never runs without Def.Renames; set that")
+		return fmt.Errorf("%s never runs without %s; set that",
+			def.Language.Name("Rules.Renamed"), def.Language.Name("Def.Renames"))
 	}
 	if r.Door != nil {
 		def.Door = func(m game.Match, v game.Visitor) error { return matchOf(m).door(v) }
@@ -190,7 +191,8 @@ func (p *program) declareSettings(def *game.Def) error {
 	for i, f := range public {
 		public[i].omitEmpty = false // a client would take the default for a missing value
 		if f.show.words&^(wordAll|wordBigint) != 0 {
-			return mistake(nameOf(h.typ)+"."+f.goName, `a setting is public, with show:"all", or has no show tag`)
+			return worded(nameOf(h.typ)+"."+f.goName, `a setting is public, with show:"all", or has no show tag`,
+				"a setting is public, with .show('all'), or has no .show()")
 		}
 		if !p.wire.isPlain(f.typ) {
 			return mistake(nameOf(h.typ)+"."+f.goName,
@@ -418,7 +420,7 @@ func (m *match) Load(b []byte) error {
 	case !bytes.HasPrefix(b, m.formatFor(b).header):
 		m.foreign = bytes.Clone(b)
 	}
-	return m.formatFor(b).load(b, m.state)
+	return m.rules.Def.Language.Explain(m.formatFor(b).load(b, m.state))
 }
 
 func (m *match) beginLoad() {

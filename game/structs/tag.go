@@ -114,8 +114,9 @@ func (t *tag) add(text, path string) error {
 	number, distance := atoi(value), atof(value)
 	switch takesValue := word == wordScale || word == wordJump || word == wordFade; {
 	case word > lastWord:
-		return mistake(path,
-			`unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames)
+		return worded(path,
+			`unknown word "`+text+`" in the show tag; remove the tag to hide the field, or use: `+wordNames,
+			`unknown word "`+text+`"; remove .show() to hide the field, or use: `+wordNames)
 	case word == wordPredict && hasValue && value != "all" && distance == 0:
 		return mistake(path, "predict takes all or a positive distance, as in predict=all or predict=12")
 	case word == wordPredict:

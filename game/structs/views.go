@@ -20,8 +20,9 @@ type viewPass struct {
 
 // declareViews follows declareSees.
 func (p *program) declareViews(def *game.Def) error {
+	reveal := def.Language.Name("Rules.Reveal")
 	if len(p.rules.Reveal) > 0 && !def.Overview {
-		return mistake("Rules.Reveal", "it applies to the overview; set Def.Overview")
+		return mistake(reveal, "it applies to the overview; set "+def.Language.Name("Def.Overview"))
 	}
 	found := map[reflect.Type]bool{}
 	for _, value := range p.rules.Reveal {
@@ -30,9 +31,9 @@ func (p *program) declareViews(def *game.Def) error {
 	p.layout.root.planViews(true, found)
 	for _, value := range p.rules.Reveal {
 		if typ := reflect.TypeOf(value); typ == nil {
-			return mistake("Rules.Reveal", "it needs values of structs, like Seat{}")
+			return mistake(reveal, "it needs values of structs, like Seat{}")
 		} else if !found[typ] {
-			return mistake("Rules.Reveal: "+titleOf(typ), "it is neither the state nor the element of a shown list")
+			return mistake(reveal+": "+titleOf(typ), "it is neither the state nor the element of a shown list")
 		}
 	}
 	if root := p.layout.root; root.leadsToSeen || root.leadsToRevealed {

@@ -1,5 +1,4 @@
-// Package checking runs gametest.CheckVersions for a game in TypeScript, without go test, and reports in the terms of
-// that game's author.
+// Package checking runs gametest.CheckVersions for a game in TypeScript, without go test.
 package checking
 
 import (
@@ -11,7 +10,6 @@ import (
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
-	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
@@ -30,14 +28,12 @@ type Game struct {
 // run writes what the check finds to out, and reports whether the game has passed. found is about the game's
 // declaration, and versions is the folder of the recorded versions.
 func run(g Game, found []finding.Finding, versions string, o gametest.Options, out io.Writer) (passed bool) {
-	t := &test{source: readSource(g), wording: newWording(g.Declared), out: out, start: g.Start, found: found}
+	t := &test{source: readSource(g), out: out, start: g.Start, found: found}
 	defer func() {
 		switch p := recover().(type) {
 		case nil, stop:
 		case runtime.Error: // no mistake of the author's
 			panic(p)
-		case *dynamic.Failure:
-			t.print("error: " + p.Error()) // in the author's own words
 		default:
 			t.Error(p)
 		}
@@ -54,11 +50,10 @@ type test struct {
 	testing.TB // nil
 	*source
 
-	wording *wording
-	out     io.Writer
-	start   func() (game.Def, func(), error)
-	found   []finding.Finding
-	failed  bool
+	out    io.Writer
+	start  func() (game.Def, func(), error)
+	found  []finding.Finding
+	failed bool
 }
 
 // Findings makes package gametest report them as it does those in the source of a game in Go.
@@ -72,15 +67,13 @@ func (t *test) print(text string) { fmt.Fprintln(t.out, text) }
 func (t *test) Helper()      {}
 func (t *test) Failed() bool { return t.failed }
 
-func (t *test) Logf(format string, args ...any) {
-	t.print(t.wording.translate(fmt.Sprintf(format, args...)))
-}
+func (t *test) Logf(format string, args ...any) { t.print(fmt.Sprintf(format, args...)) }
 
 func (t *test) Errorf(format string, args ...any) { t.Error(fmt.Sprintf(format, args...)) }
 
 func (t *test) Error(args ...any) {
 	t.failed = true
-	t.print("error: " + t.wording.translate(strings.TrimSpace(fmt.Sprint(args...))))
+	t.print("error: " + strings.TrimSpace(fmt.Sprint(args...)))
 }
 
 func (t *test) Fatal(args ...any) {

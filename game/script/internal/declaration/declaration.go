@@ -155,6 +155,7 @@ func Parse(text []byte) (g *Game, err error) {
 		}
 		g.Types = append(g.Types, made)
 	}
+	g.Def.Language = g.language()
 	g.Transfers, g.Grants = d.Transfers, d.Grants
 	g.State, g.Result = g.Types[d.State], g.Types[d.Result]
 	for _, i := range d.Messages {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/wording"
 )
 
 // errNeedsGo is wrapped by the error for a feature that is left to Go.
@@ -26,7 +27,7 @@ var (
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections
 		ExtraAxes Services TypeScript ClientTypes Unstarted TypeInfo Err Named Viewpoint Grants Arrivals
-		SmallSaves`)
+		SmallSaves Language`)
 
 	// LeftToGo are refused by name.
 	LeftToGo = strings.Fields(`Pinned Static`)
@@ -51,4 +52,15 @@ func parseDef(fields map[string]json.RawMessage) (game.Def, error) {
 		}
 	}
 	return def, nil
+}
+
+// language returns what words messages about the game, once it has its types.
+func (g *Game) language() *wording.Language {
+	fields := map[string]string{}
+	for _, t := range g.Types[1:] {
+		for _, f := range t.Fields {
+			fields[f.Name], _, _ = strings.Cut(f.Tag.Get("json"), ",")
+		}
+	}
+	return wording.TypeScript(fields)
 }

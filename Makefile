@@ -83,8 +83,8 @@ npm:
 	go run ./cmd/overtime/internal/npm/pack -version "$(VERSION)" -platforms "$(PLATFORMS)" \
 		$(if $(GAME),-copies "$(GAME)/third_party")
 
-## Bundle the web client and the admin console from their sources (needs Node.js)
-bundle:
+## Bundle the web client, the admin console and the parser of JavaScript from their sources (needs Node.js)
+bundle: $(SCRIPT_TOOLS)
 	.ci/web build
 	go run -C .ci ./bundle
 
@@ -186,7 +186,7 @@ check-generated: .ci/node_modules/.package-lock.json
 	cd .ci && node generate.mjs --check
 
 # Check that the committed bundles are up to date
-check-bundle:
+check-bundle: $(SCRIPT_TOOLS)
 	.ci/web build
 	go run -C .ci ./bundle --check
 

@@ -57,6 +57,9 @@ func run(root string, check bool) error {
 	if made[filepath.Join(addon, "internal", "web_host.gd")], err = godotHost(web); err != nil {
 		return err
 	}
+	if err := addCompilerPackages(made, filepath.Join(root, "game", "script")); err != nil {
+		return err
+	}
 	var stale []string
 	for path, b := range made {
 		if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, b) {

@@ -128,7 +128,7 @@ var rules = map[string]rule{
 		"game/internal/behavior", "game/internal/hosting", script + "/copying", script + "/declaration"}, not: remote},
 
 	script + "/checking": {own: []string{"game", "game/gametest", "game/internal/dynamic", "game/internal/finding",
-		script + "/copying", script + "/declaration"}, not: []string{"net"}},
+		script + "/bundle", script + "/copying", script + "/declaration"}, not: []string{"net"}},
 	script + "/driving": {own: []string{"game", "game/gametest", "game/internal/dynamic", script + "/copying",
 		script + "/declaration"}, not: remote},
 

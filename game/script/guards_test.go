@@ -24,6 +24,7 @@ const local = (() => { class Local { static n = 0; n = 0; } return new Local(); 
 for (var step = 0; step < 2; step++) { var seen = [step]; }
 try { var tried = 0; } catch {}
 if (level.rows) { var { rows } = { rows: [] }; }
+let lazy, ready = true, first = 0, key = '';
 const of = (run) => o.command(o.nothing, () => { run(); });
 export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 }, commands: {
   instance: of(() => chat.add('hello')),
@@ -41,7 +42,11 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
   body: of(() => seen.push(1)),
   block: of(() => { try { tried++; } finally {} }),
   pattern: of(() => rows.push(1)),
+  lazy: of(() => { lazy ??= []; }),
+  destructure: of(() => { ({ list: [first = 1] } = { list: [] }); }),
+  key: of(() => { for (key in { a: 1 }); }),
   fine: of(() => {
+    ready ||= false; for (let first = 0; first < 2; first++);
     levels.cave.walls[0] = levels.cave.size(); levels.cave.pool.take(); bullets.take(); alias.n++;
     new Chat().add('hello'); new Registry().set(1, 2); new Bound(); console.log('all is well'); }),
 } });`, "level.json", `{"rows": [[0]]}`, "node_modules/kit/index.js",
@@ -49,7 +54,8 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
 export const scratch = { n: 0 };
 export class Pool { static made = 0; used = []; take() { this.used[0] = Pool.made = next(Pool.made); } }`).Game()
 	for _, command := range strings.Fields(
-		"instance splice static staticList subclass set map function local localStatic json loop body block pattern") {
+		"instance splice static staticList subclass set map function local localStatic json loop body block pattern " +
+			"lazy destructure key") {
 		x := newTable(t, def)
 		x.send(command)
 		x.step()
@@ -95,5 +101,37 @@ export default o.rules(o.struct('Match', { ranks: o.list(o.int32).show('all') })
 	}
 	if log := strings.Join(sim.Logged, "\n"); !strings.Contains(log, "sorted 1,2,2,3") {
 		t.Errorf("scores does not get what the handler has changed so far: %s", log)
+	}
+}
+
+// No parser that recurses can read a sum of so many terms.
+func TestAModuleThatTheParserCannotReadCostsOnlyItsOwnChecks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
+	t.Parallel()
+	c := Compiler{Node: FindNode, Entry: writeGame(t, `
+import { times } from 'kit';
+let count = 0;
+export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 }, commands: {
+  fine: o.command(o.nothing, () => { if (times(2) === 40000)
+    count++; }) } });`,
+		"node_modules/kit/index.js", "export const times = (n) => n"+strings.Repeat(" + n", 19_999)+";")}
+	defer c.Close()
+	built := t.TempDir()
+	result, err := c.Write(t.Context(), built)
+	check(t, err)
+	if len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "node_modules/kit/index.js has syntax") {
+		t.Errorf("warnings: %q", result.Warnings)
+	}
+	var out logBuffer
+	p, err := Start(built, Options{Log: out.logger()})
+	check(t, err)
+	defer p.Close()
+	log := newTable(t, p.Game()).state()
+	for _, want := range []string{"read-only variable 'count'", "game.ts:6"} {
+		if !strings.Contains(log, want) {
+			t.Errorf("the log lacks %q:\n%s", want, log)
+		}
 	}
 }

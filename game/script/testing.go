@@ -21,7 +21,7 @@ type CheckOptions struct {
 // folder built. The folder versions has their records. It writes what it finds to out, in the terms of TypeScript. The
 // error says that built cannot be read, that Node.js is missing, or that the options do not fit the games.
 func (p *Program) Check(source, built, versions string, o CheckOptions, out io.Writer) (passed bool, err error) {
-	files, err := bundle.Sources(built)
+	outline, err := bundle.ReadOutline(built)
 	if err != nil {
 		return false, err
 	}
@@ -38,7 +38,8 @@ func (p *Program) Check(source, built, versions string, o CheckOptions, out io.W
 			}
 			return fresh.defs[i], fresh.Close, nil
 		}
-		games = append(games, checking.Game{Def: def, Declared: p.declared[i], Dir: source, Files: files, Start: start})
+		games = append(games,
+			checking.Game{Def: def, Declared: p.declared[i], Dir: source, Outline: outline, Start: start})
 	}
 	return checking.RunAll(games, o.Game, versions, o.Options, out)
 }

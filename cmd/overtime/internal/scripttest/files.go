@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,8 +15,10 @@ import (
 	"github.com/overtime-server/overtime/game/script"
 )
 
-// otherRunner matches an import of a test runner that has its own command.
-var otherRunner = regexp.MustCompile(`from\s*['"](vitest|@jest/globals|@playwright/test|bun:test)['"]`)
+// isOtherRunner reports whether a module is a test runner that has its own command.
+func isOtherRunner(module string) bool {
+	return slices.Contains([]string{"vitest", "@jest/globals", "@playwright/test", "bun:test"}, module)
+}
 
 // findTests returns the files named *.test.ts that are the author's own.
 func findTests(dir string) (names []string, err error) {
@@ -45,12 +46,9 @@ func (r *Run) runFiles(ctx context.Context) (passed bool, err error) {
 	defer compiler.Close()
 	passed = true
 	for _, name := range names {
-		text, err := os.ReadFile(filepath.Join(r.Dir, name))
-		if err != nil {
-			return false, err
-		}
-		if m := otherRunner.FindSubmatch(text); m != nil {
-			fmt.Fprintf(r.Stdout, "skip %s: run it with %s\n", name, m[1])
+		modules, _ := compiler.Imports(ctx, name) // runFile reports what does not compile
+		if i := slices.IndexFunc(modules, isOtherRunner); i >= 0 {
+			fmt.Fprintf(r.Stdout, "skip %s: run it with %s\n", name, modules[i])
 			continue
 		}
 		err = r.runFile(ctx, compiler, name)

@@ -109,7 +109,7 @@ func TestDestinationsOfTransfers(t *testing.T) {
 	f.write("game.ts", `import * as o from 'overtime/game';
 		const Walk = o.transfer('walk', o.nothing), Trip = o.transfer('trip', o.int32), cellar = 'celar';
 		const home = { game: 'twon', name: 'a' };
-		export function unreached(t, to, game) {
+		function unreached(t, to, game) {
 			Walk.send(t, { game: 'cvae' }, {}, 1);
 			Walk.send(t, { settings: { game: 'town' }, game: 'cave' }, {}, 1);
 			Trip.send(t, { game: cellar }, 1, 1);
@@ -119,15 +119,22 @@ func TestDestinationsOfTransfers(t *testing.T) {
 			Trip.send(t, { game: 'next' }, 1, 1); // overtime:ignore transfer
 			Trip.send(t, { game: 'cave' }, 1, 1); Trip.send(t, { game: 'ca' + 've' }, 1, 1); Trip.send(t, to, 1, 1);
 			Walk.send(t, { name: 'b' }, {}, 1); Walk.send(t, { game }, {}, 1); Walk.send(t, { ...to }, {}, 1);
+			{ const away = { game: 'town' }; Walk.send(t, away, {}, 1); }
+			{ const away = { settings: { sign: '}' }, game: Games.Typo }; Walk.send(t, away, {}, 1); }
+			{ const away = { game: 'unset' }; away.game = game; Walk.send(t, away, {}, 1); }
+			((home) => Walk.send(t, home, {}, 1))(to); t.log("Trip.send(t, { game: 'quoted' }, 1, 1)");
 		}
+		enum Games { Typo = 'tonw' }
 		const Match = o.struct('Match', { `+number+` });
-		export default [o.rules(Match, { def: { name: 'town', version: 1 }, named() {}, transfers: [Walk, Trip] }),
+		export default [o.rules(Match, { def: { name: 'town', version: 1 }, named() {}, transfers: [Walk, Trip],
+				step(m, t) { if (m.n < 0) unreached(t, {}, ''); } }),
 			o.rules(Match, { def: { name: 'cave', version: 1 }, handlers: [o.arrival(Trip, () => {})] })];`)
 	out := f.expect(ErrFailed, `game.ts:5: the transfer walk goes to the game "cvae", which this program does not have`,
 		"game.ts:6: the transfer walk goes to the game cave, which does not accept it", "its games: town, cave",
 		`game.ts:7: the transfer trip goes to the game "celar"`, `game.ts:8: the transfer trip goes to the game "twon"`,
-		"game.ts:9: the transfer trip goes to the game town, which does not accept it")
-	if n := strings.Count(out, "(transfer)"); n != 5 {
-		t.Errorf("%d findings, not 5", n)
+		"game.ts:9: the transfer trip goes to the game town, which does not accept it",
+		`game.ts:15: the transfer walk goes to the game "tonw"`)
+	if n := strings.Count(out, "(transfer)"); n != 6 {
+		t.Errorf("%d findings, not 6", n)
 	}
 }

@@ -57,6 +57,7 @@ type reply struct {
 	Declaration string
 	Packages    map[string]string
 	Imports     []link
+	Modules     []string
 }
 
 // Write compiles the game, and a server.ts beside it, into the folder out.
@@ -78,10 +79,10 @@ func (c *Compiler) WriteTest(ctx context.Context, test, out string) error {
 	return err
 }
 
-// Sources returns the author's files in the logic that Write has compiled to out, from the game's folder.
-func Sources(out string) (files []string, err error) {
-	err = readJSON(filepath.Join(out, "inputs.json"), &files)
-	return files, err
+// Imports returns the modules that a file imports, as it names them. They need not exist.
+func (c *Compiler) Imports(ctx context.Context, file string) ([]string, error) {
+	r, err := c.ask(ctx, map[string]any{"job": "modules", "file": file})
+	return r.Modules, err
 }
 
 // Close ends the process, if there is one. The next job starts another.

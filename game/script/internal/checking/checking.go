@@ -11,6 +11,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/gametest"
 	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
@@ -18,8 +19,8 @@ import (
 type Game struct {
 	Def      game.Def
 	Declared *declaration.Game
-	Dir      string   // the author's folder
-	Files    []string // the game's modules, from there
+	Dir      string // the author's folder
+	Outline  bundle.Outline
 
 	// Start returns the game on an engine that has run no handler yet, and the function that ends that engine.
 	Start func() (def game.Def, stop func(), err error)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -69,24 +68,15 @@ func accepts(def game.Def, name string) (ok bool) {
 	return err == nil
 }
 
-// word matches what may be the name of a match in a game's source: a short string, or an identifier.
-var word = regexp.MustCompile(`'([^'\s\\]{1,128})'|"([^"\s\\]{1,128})"|(\pL[\pL\d_]{0,30})`)
-
 // withName returns options with a name that a game accepts, since its matches may depend on having one. Unless the
-// given one will do, it offers the game the words of its own source.
+// given one will do, it offers the game the strings and keys of its own code.
 func (t *test) withName(def game.Def, o gametest.Options) gametest.Options {
 	given := o.Name
 	o.Name = ""
 	if def.Named == nil {
 		return o
 	}
-	words := map[string]bool{}
-	for _, text := range t.texts {
-		for _, m := range word.FindAllStringSubmatch(text, -1) {
-			words[m[1]+m[2]+m[3]] = true
-		}
-	}
-	for _, name := range append([]string{given, "test"}, slices.Sorted(maps.Keys(words))...) {
+	for _, name := range append([]string{given, "test"}, t.Names...) {
 		if name != "" && len(name) <= game.MaxMatchName && accepts(def, name) {
 			o.Name = name
 			if o.Settings == nil { // also for the recorded version

@@ -1,32 +1,33 @@
 package checking
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/finding"
+	"github.com/overtime-server/overtime/game/script/internal/bundle"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 )
 
-// source is the text of a game's modules.
+// source is what is known of a game's modules.
 type source struct {
+	bundle.Outline
 	declared *declaration.Game
-	files    []string
-	texts    map[string]string
+	lines    map[string][]string // by file; they have the comments, which a bundle lacks
 }
 
 var _ finding.Script = (*source)(nil)
 
 func readSource(g Game) *source {
-	s := &source{declared: g.Declared, files: g.Files, texts: map[string]string{}}
-	for _, name := range g.Files {
-		text, _ := os.ReadFile(filepath.Join(g.Dir, name)) // without it, a finding only lacks its position
-		s.texts[name] = string(text)
+	s := &source{Outline: g.Outline, declared: g.Declared, lines: map[string][]string{}}
+	for _, name := range s.Files {
+		text, _ := os.ReadFile(filepath.Join(g.Dir, name)) // without it, no comment silences a finding
+		s.lines[name] = strings.Split(string(text), "\n")
 	}
 	return s
 }
@@ -34,46 +35,38 @@ func readSource(g Game) *source {
 // Locate implements finding.Script. A struct is declared where its name is the first argument of a call. A finding
 // about a struct whose name is computed gets no position.
 func (s *source) Locate(f finding.Finding) finding.Finding {
-	if f.Rule == "shot-order" {
-		return s.locateText(f, ".saw(")
-	}
-	if f.File != "" || f.Symbol.Type == "" {
+	var at bundle.Position
+	switch {
+	case f.Rule == "shot-order" && len(s.Shots) > 0:
+		at = s.Shots[0]
+	case f.File != "" || f.Symbol.Type == "":
 		return f
+	default:
+		at = s.positionOf(f.Symbol)
 	}
-	call := regexp.MustCompile("\\(\\s*['\"`]" + regexp.QuoteMeta(f.Symbol.Type) + "['\"`]\\s*,")
-	field := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(f.Symbol.Member) + `['"]?\s*:`)
-	for _, name := range s.files {
-		text := s.texts[name]
-		at := call.FindStringIndex(text)
-		if at == nil {
+	f.File, f.Line = at.File, at.Line
+	return f
+}
+
+// positionOf returns the position of a field, or else that of its type.
+func (s *source) positionOf(symbol finding.Symbol) (at bundle.Position) {
+	for _, d := range s.Declarations {
+		if d.Name != symbol.Type {
 			continue
 		}
-		offset := at[0]
-		if in := field.FindStringIndex(text[offset:]); in != nil && f.Symbol.Member != "" {
-			offset += in[0]
+		for _, field := range d.Fields {
+			if symbol.Member != "" && strings.EqualFold(field.Name, symbol.Member) {
+				return field.Position
+			}
 		}
-		f.File, f.Line = name, 1+strings.Count(text[:offset], "\n")
-		break
+		at = cmp.Or(at, d.Position)
 	}
-	return f
+	return at
 }
-
-// locateText gives a finding the first position of a text.
-func (s *source) locateText(f finding.Finding, text string) finding.Finding {
-	for _, name := range s.files {
-		if before, _, found := strings.Cut(s.texts[name], text); found {
-			f.File, f.Line = name, 1+strings.Count(before, "\n")
-			break
-		}
-	}
-	return f
-}
-
-var ignoreComment = regexp.MustCompile(`//\s*overtime:ignore\b(.*)`)
 
 // Silenced implements finding.Script.
 func (s *source) Silenced(f finding.Finding) bool {
-	lines := strings.Split(s.texts[f.File], "\n")
+	lines := s.lines[f.File]
 	if f.Line < 1 || f.Line > len(lines) {
 		return false
 	}
@@ -81,14 +74,15 @@ func (s *source) Silenced(f finding.Finding) bool {
 }
 
 func silences(line, rule string) bool {
-	m := ignoreComment.FindStringSubmatch(line)
-	return m != nil && slices.Contains(strings.Fields(strings.ReplaceAll(m[1], ",", " ")), rule)
+	before, rules, _ := strings.Cut(line, "overtime:ignore")
+	return strings.HasSuffix(strings.TrimSpace(before), "//") &&
+		slices.Contains(strings.Fields(strings.ReplaceAll(rules, ",", " ")), rule)
 }
 
 // reliances returns the findings for comments that accept the changes of a refusal.
 func (s *source) reliances() (found []finding.Finding) {
-	for _, name := range s.files {
-		for i, line := range strings.Split(s.texts[name], "\n") {
+	for _, name := range s.Files {
+		for i, line := range s.lines[name] {
 			if silences(line, finding.RuleRefusal) {
 				found = append(found, finding.ReliesOnRefusal(name, i+1))
 			}

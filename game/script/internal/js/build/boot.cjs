@@ -16,7 +16,13 @@ const library = {
       return file ? { path: home + file, namespace } : undefined;
     });
     build.onResolve({ filter: /^\./, namespace }, (a) => ({ path: posix.join(a.importer, '..', a.path), namespace }));
-    build.onLoad({ filter: /./, namespace }, (a) => ({ contents: sources[a.path.slice(home.length)], loader: 'ts' }));
+    build.onResolve({ filter: /./, namespace }, ({ path }) => {
+      const file = `build/third_party/${posix.basename(path)}.js`; // so that a game need not install it
+      return file in sources ? { path: home + file, namespace } : undefined;
+    });
+    build.onLoad({ filter: /./, namespace }, ({ path }) => {
+      return { contents: sources[path.slice(home.length)], loader: path.endsWith('.js') ? 'js' : 'ts' };
+    });
   },
 };
 

@@ -9,11 +9,13 @@ import { build, type BuildFailure, context, formatMessages } from 'esbuild';
 import { openChannel, writeAll } from '../node/channel.ts';
 import { inlineSourceMap } from '../node/inspect.ts';
 import { forBrowsers, forLocalMatches, hide, type Import, importsOf } from './browser.ts';
+import { Edit } from './edit.ts';
 import { logicOptions, wrap } from './logic.ts';
 import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
 import { importsOfOthers } from './others.ts';
+import { outlineOf } from './outline.ts';
 import { checkEncoding, configure, Output } from './output.ts';
-import { checkRefusals } from './probes.ts';
+import { checkRefusals } from './refusals.ts';
 
 const { input, output } = openChannel();
 const entry = `./${process.argv[2]}`;
@@ -31,15 +33,16 @@ async function writeProgram(name: string, dir: string): Promise<void> {
   writeFileSync(join(dir, `${name}.cjs`), await programs[name]);
 }
 
-async function writeServer(dir: string, link: boolean): Promise<{ files: string[] } & Record<string, unknown>> {
+async function writeServer(dir: string, link: boolean) {
   if (existsSync(join(dir, 'backend.cjs'))) rmSync(dir, { recursive: true }); // of an earlier build
-  if (!existsSync('server.ts')) return { files: [] };
+  if (!existsSync('server.ts')) return { files: [], warnings: [] };
   mkdirSync(dir, { recursive: true });
   const [out] = await all((await server).rebuild().then((r) => new Output(r)), writeProgram('backend', dir));
-  await checkRefusals(out);
-  const warnings = copyFiles(out, dir);
-  writeFileSync(join(dir, 'server.mjs'), out.lines.join('\n'));
-  writeFileSync(join(dir, 'server.mjs.map'), JSON.stringify(out.map));
+  checkRefusals(out);
+  const edit = new Edit(out);
+  const warnings = [...out.warnings, ...copyFiles(out, edit, dir)];
+  writeFileSync(join(dir, 'server.mjs'), edit.toString());
+  writeFileSync(join(dir, 'server.mjs.map'), JSON.stringify(edit.sourceMap()));
   if (link) packages.link(dir);
   return { files: out.files, warnings, packages: packages.folders };
 }
@@ -57,17 +60,24 @@ const jobs = {
     const [{ code, map }, result] = await all(wrap(game), writeServer(join(out, 'server'), link));
     writeFileSync(join(out, 'logic.js'), code);
     writeFileSync(join(out, 'logic.js.map'), map);
-    writeFileSync(join(out, 'inputs.json'), JSON.stringify(game.files));
-    return { ...result, files: [...game.files, ...result.files] };
+    writeFileSync(join(out, 'outline.json'), JSON.stringify(outlineOf(game)));
+    return { ...result, files: [...game.files, ...result.files], warnings: [...game.warnings, ...result.warnings] };
   },
   async test({ test, out }: { test: string; out: string }) {
     await compileLogic();
     const options = nodeOptions(`import ${JSON.stringify(test)};`, packages, { 'import.meta': 'overtimeMeta' });
     const module = new Output(await build(options));
-    restoreMeta(module, 'overtimeMeta');
-    writeFileSync(out, module.lines.join('\n') + inlineSourceMap(JSON.stringify(module.map)));
+    const edit = new Edit(module);
+    restoreMeta(module, edit, 'overtimeMeta');
+    writeFileSync(out, edit + inlineSourceMap(JSON.stringify(edit.sourceMap())));
     packages.link(dirname(out));
     return {};
+  },
+  async modules({ file }: { file: string }) {
+    const tsconfigRaw = { compilerOptions: { verbatimModuleSyntax: true } }; // keeps unused imports
+    const options = { format: 'esm', write: false, metafile: true, logLevel: 'silent' } as const;
+    const { metafile } = await build({ ...options, entryPoints: [file], tsconfigRaw });
+    return { modules: Object.values(metafile.outputs).flatMap(({ imports }) => imports.map(({ path }) => path)) };
   },
   imports: async () => ({ imports: importsOf(await compileLogic()) }),
   async browser({ game, hidden }: { game: string; hidden?: Import[] }) {

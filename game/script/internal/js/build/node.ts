@@ -4,9 +4,12 @@ import { cpSync, existsSync, mkdirSync, realpathSync, symlinkSync } from 'node:f
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { AnyNode } from 'acorn';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { importsOf } from './browser.ts';
-import { configure, isOwn, type Output, splice } from './output.ts';
+import type { Edit } from './edit.ts';
+import { configure, isOwn, type Output } from './output.ts';
+import { isName, keyOf, stringOf } from './syntax.ts';
 
 /**
  * Leaves packages out of a bundle: native modules, data files and computed imports work only where their package has
@@ -60,35 +63,42 @@ export const nodeOptions = (entry: string, packages: Packages, define: Record<st
   });
 
 /** Gives each of the author's modules in a test its own import.meta, which the bundle calls `marker`. */
-export function restoreMeta(out: Output, marker: string): void {
-  for (const { line, column, file } of out.find(marker)) {
+export function restoreMeta(out: Output, edit: Edit, marker: string): void {
+  for (const node of out.find((each) => isName(each, marker))) {
+    const { file } = out.position(node)!;
     const own = JSON.stringify({ url: pathToFileURL(file), filename: resolve(file), dirname: resolve(file, '..') });
-    out.lines[line] = splice(out.lines[line]!, column, marker.length, `Object.assign({}, import.meta, ${own})`);
+    edit.update(node.start, node.end, `Object.assign({}, import.meta, ${own})`);
   }
-  out.lines[0] += ` const ${marker} = import.meta;`; // for packages
+  edit.prepend(`const ${marker} = import.meta; `); // for packages
 }
+
+const isMeta = (node: AnyNode): boolean => node.type === 'MetaProperty' && node.meta.name === 'import';
+
+const isModuleURL = (node: AnyNode | undefined): boolean =>
+  node?.type === 'MemberExpression' && isMeta(node.object) && keyOf(node) === 'url';
 
 /**
  * Copies what the author's modules name with new URL('./file', import.meta.url) to the folder of their bundle, and adds
  * it to its files. It returns a warning for each other way in which a module looks for its own folder.
  */
-export function copyFiles(out: Output, dir: string): string[] {
-  const [start, end] = ['new URL("', '", import.meta.url)'];
-  const copied = new Set<string>();
-  for (const [i, { line, column, file, at }] of out.find(start).entries()) {
-    const [name = '', rest] = out.lines[line]!.slice(column + start.length).split(end);
-    if (rest === undefined || URL.canParse(name) || name.startsWith('/')) continue; // that is on the server
+export function copyFiles(out: Output, edit: Edit, dir: string): string[] {
+  const copied = new Set<AnyNode | undefined>();
+  const urls = out.find((node) => node.type === 'NewExpression').filter(({ callee }) => isName(callee, 'URL'));
+  for (const [i, { arguments: [path, base] }] of urls.entries()) {
+    const name = isModuleURL(base) ? stringOf(path) : undefined;
+    if (!path || name === undefined || URL.canParse(name) || name.startsWith('/')) continue; // that is on the server
+    const { file } = out.position(path)!;
     const from = resolve(fileURLToPath(new URL(name, pathToFileURL(file))));
     // Secrets such as .env, and the whole project, must not get into an image unasked.
     if (!existsSync(from) || basename(from).startsWith('.') || resolve(file).startsWith(join(from, sep))) continue;
-    const filter = (path: string): boolean => !basename(path).startsWith('.') && out.files.push(path) > 0;
+    const filter = (each: string): boolean => !basename(each).startsWith('.') && out.files.push(each) > 0;
     cpSync(from, join(dir, 'files', String(i), basename(from)), { recursive: true, dereference: true, filter });
     const to = `./files/${i}/${encodeURIComponent(basename(from))}${name.endsWith('/') ? '/' : ''}`;
-    out.lines[line] = splice(out.lines[line]!, column + start.length, name.length, to);
-    copied.add(at);
+    edit.update(path.start, path.end, JSON.stringify(to));
+    copied.add(base);
   }
-  const others = ['import.meta', '__dirname'].flatMap((text) => out.find(text)).filter(({ at }) => !copied.has(at));
+  const others = out.find((node) => (isMeta(node) && !copied.has(out.own.get(node))) || isName(node, '__dirname'));
   const problem = 'import.meta and __dirname do not lead to the files beside this module once it is built. The build ' +
     "copies only those that exist, are not hidden, and are named like new URL('./words.txt', import.meta.url)";
-  return [...new Set(others.map(({ at }) => `${at}: ${problem}`))];
+  return [...new Set(others.map((node) => `${out.at(node)}: ${problem}`))];
 }

@@ -2,9 +2,13 @@
 
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
-import { SourceMap, type SourceMapPayload } from 'node:module';
+import type { SourceMapPayload } from 'node:module';
 import { unescape } from 'node:querystring';
+import { decode, type SourceMapMappings } from '@jridgewell/sourcemap-codec';
+import type { AnyNode, Program } from 'acorn';
 import type { BuildOptions, BuildResult, Metafile, Plugin } from 'esbuild';
+import type { Position } from '../runtime/declare.ts';
+import { parse, walk } from './syntax.ts';
 
 declare const overtimeLibrary: Plugin; // from boot.cjs
 
@@ -28,29 +32,23 @@ export function checkEncoding(file: string): void {
   if (existsSync(file) && !isUtf8(readFileSync(file))) throw new Error(`${file} is not in UTF-8: save it as that`);
 }
 
-/** A place in a bundle, counted from 0, and the author's line from which it comes. */
-export interface Site {
-  readonly line: number;
-  readonly column: number;
-  readonly file: string;
-  /** Such as game.ts:7. */
-  readonly at: string;
-}
-
-export const splice = (text: string, at: number, length: number, insert: string): string =>
-  text.slice(0, at) + insert + text.slice(at + length);
-
 export class Output {
-  readonly lines: string[];
+  readonly code: string;
   readonly map: SourceMapPayload;
+  readonly mappings: SourceMapMappings;
   readonly inputs: Metafile['inputs'];
   /** The author's among them. */
   readonly files: string[] = [];
-  private readonly positions: SourceMap;
+  readonly tree: Program;
+  /** The nodes of the author's code, each with its parent. */
+  readonly own = new Map<AnyNode, AnyNode>();
+  readonly warnings: string[] = [];
+  /** The offsets at which the lines begin. */
+  private readonly starts = [0];
 
   constructor({ outputFiles, metafile }: BuildResult) {
     const text = (ending: string): string => outputFiles!.find(({ path }) => path.endsWith(ending))!.text;
-    this.lines = text('.js').split('\n');
+    this.code = text('.js');
     this.inputs = metafile!.inputs;
     for (const [name, input] of Object.entries(this.inputs).filter(([name]) => isOwn(name))) {
       if (input.with?.['type'] !== 'bytes') checkEncoding(fileOf(name));
@@ -60,23 +58,54 @@ export class Output {
     const map = JSON.parse(text('.js.map')) as SourceMapPayload;
     const paths = map.sources.map((source) => fileOf(unescape(source ?? 'unknown')).replace(/^overtime:/, ''));
     this.map = { ...map, sources: paths.map((p) => (!isOwn(p) || existsSync(p) ? p : `node_modules/${p}`)) };
-    this.positions = new SourceMap(this.map);
+    this.mappings = decode(map.mappings);
+    for (const line of this.code.split('\n')) this.starts.push(this.starts.at(-1)! + line.length + 1);
+    this.tree = parse(this.code, (start) => {
+      const file = this.position({ start })?.file ?? 'a module';
+      this.warnings.push(`${file} has syntax that Overtime cannot read yet: it is built, but not checked for mistakes`);
+    });
+    const ownSources = this.map.sources.map((source) => isOwn(source!));
+    const hasOwn = this.mappings.map((segments) => segments.some(([, source]) => ownSources[source!]));
+    walk(this.tree, (node, parent) => {
+      const line = this.lineAt(node.start);
+      if (hasOwn[line] && isOwn(this.position(node)?.file ?? 'node_modules/')) this.own.set(node, parent);
+      return hasOwn.slice(line, this.lineAt(node.end) + 1).includes(true);
+    });
   }
 
-  /** Returns nothing unless the code there is the author's. */
-  site(line: number, column = this.lines[line]!.length): Site | undefined {
-    const entry = this.positions.findEntry(line, column);
-    if (!('generatedLine' in entry) || entry.generatedLine !== line) return undefined;
-    const file = entry.originalSource as string | undefined;
-    return file && isOwn(file) ? { line, column, file, at: `${file}:${entry.originalLine + 1}` } : undefined;
-  }
-
-  /** Returns where the author's code has a text. The last comes first, so that each can be replaced in turn. */
-  find(text: string): Site[] {
-    const found: (Site | undefined)[] = [];
-    for (const [i, line] of this.lines.entries()) {
-      for (let at = line.indexOf(text); at >= 0; at = line.indexOf(text, at + 1)) found.push(this.site(i, at));
+  private lineAt(offset: number): number {
+    let [low, high] = [0, this.starts.length - 1];
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if (this.starts[middle]! <= offset) low = middle;
+      else high = middle - 1;
     }
-    return found.filter((site) => site !== undefined).reverse();
+    return low;
+  }
+
+  /** Returns where a node comes from, unless esbuild has added it. */
+  position({ start }: { start: number }): Position | undefined {
+    const line = this.lineAt(start);
+    const [, source, from] = this.mappings[line]?.findLast(([column]) => this.starts[line]! + column <= start) ?? [];
+    return source === undefined ? undefined : { file: this.map.sources[source]!, line: from! + 1 };
+  }
+
+  /** Returns the position of a node of the author's, such as game.ts:7. */
+  at(node: AnyNode): string {
+    const { file, line } = this.position(node)!;
+    return `${file}:${line}`;
+  }
+
+  /** Returns the line of the bundle in which a node begins. */
+  lineOf({ start }: AnyNode): string {
+    const line = this.lineAt(start);
+    return this.code.slice(this.starts[line], this.starts[line + 1]).trim();
+  }
+
+  /** Returns the nodes of the author's code that pass a test, in their order. */
+  find<N extends AnyNode>(test: (node: AnyNode) => node is N): N[];
+  find(test?: (node: AnyNode) => boolean): AnyNode[];
+  find(test = (_: AnyNode): boolean => true): AnyNode[] {
+    return [...this.own.keys()].filter(test).sort((a, b) => a.start - b.start);
   }
 }

@@ -26,17 +26,19 @@ var ownMetas = []string{serverMeta, versionMeta, localMeta}
 var (
 	stylePath  = regexp.MustCompile(`(?i)(\burl\(\s*)(/[^)\s]*)`)
 	quotedPath = regexp.MustCompile(`(?i)((?:\burl\(|\bimage-set\(|@import)\s*['"])(/[^'"\n]*)`)
-	fetchPath  = regexp.MustCompile("((?:^|[^.\\w])fetch\\(\\s*['\"`])(/[^/'\"`$\\n][^'\"`$\\n]*)")
-	importPath = regexp.MustCompile("((?:\\bfrom|\\bimport\\s*\\(?)\\s*['\"`])(/[^'\"`\\n]*)")
 	stringPath = regexp.MustCompile("(['\"`])(/[^'\"`$\\n]+)")
 	srcsetPath = regexp.MustCompile(`((?:^|,)\s*)(/[^\s,]*)`)
 )
 
-// vitePreload finds the function with which a Vite build for the base "/" loads the styles and scripts of a chunk.
-var vitePreload = regexp.MustCompile("function\\(\\w+\\)\\{return[\"`]/[\"`]\\+\\w+\\}")
-
 func isPage(name string) bool   { return hasExtension(name, ".html", ".htm") }
 func isScript(name string) bool { return hasExtension(name, ".js", ".mjs") }
+
+// isJavaScript reports whether a browser runs a script element of a type.
+func isJavaScript(kind string) bool {
+	kind = strings.ToLower(strings.TrimSpace(kind))
+	return kind == "" || kind == "module" || strings.HasSuffix(kind, "/javascript") ||
+		strings.HasSuffix(kind, "/ecmascript")
+}
 
 func hasExtension(name string, extensions ...string) bool {
 	return slices.Contains(extensions, strings.ToLower(path.Ext(name)))
@@ -136,35 +138,6 @@ func (r *rewriter) style(text string) string {
 	return r.replace(quotedPath, r.replace(stylePath, text))
 }
 
-// script rewrites imports. Any other string may be relative to the page or to the script, or no path at all, so it only
-// gets a warning.
-func (r *rewriter) script(text string) string {
-	text = importPath.ReplaceAllStringFunc(text, func(found string) string {
-		parts := importPath.FindStringSubmatch(found)
-		if strings.Contains(parts[2], "${") && !strings.HasPrefix(parts[2], "//") {
-			return parts[1] + r.top() + parts[2][1:]
-		}
-		if !isScript(strings.SplitN(parts[2], "?", 2)[0]) {
-			return found // such as the text "from '/'"
-		}
-		return parts[1] + r.relative(parts[2])
-	})
-	for _, parts := range stringPath.FindAllStringSubmatch(text, -1) {
-		if r.isLocal(parts[2]) {
-			r.warn(fmt.Sprintf("the path %q will not be found on a portal: make it relative", parts[2]))
-		}
-	}
-	for _, parts := range fetchPath.FindAllStringSubmatch(text, -1) {
-		if !r.isLocal(parts[2]) {
-			r.warn(fmt.Sprintf("the request for %q will go to the portal: use server.fetch or server.url", parts[2]))
-		}
-	}
-	if strings.Contains(text, "__vite__mapDeps") && vitePreload.MatchString(text) {
-		r.warn("its chunks will not be found on a portal: set base: './' in vite.config.js")
-	}
-	return text
-}
-
 // isLocal reports whether an absolute path, or the beginning of one, leads to the web client's files.
 func (r *rewriter) isLocal(ref string) bool {
 	file, _, _ := strings.Cut(ref[1:], "?")
@@ -217,7 +190,7 @@ func (r *rewriter) content(of html.Token, text string) string {
 		return r.style(text)
 	case of.Data == "script" && attribute(of, "type") == "importmap":
 		return r.replace(stringPath, text)
-	case of.Data == "script":
+	case of.Data == "script" && isJavaScript(attribute(of, "type")):
 		return r.script(text)
 	}
 	return text

@@ -115,3 +115,30 @@ func TestPurchaseIsRefusedDuringATransfer(t *testing.T) {
 		}
 	})
 }
+
+func TestPurchaseIsRefusedInTheTickOfADeparture(t *testing.T) {
+	for name, depart := range map[string]func(*testing.T, *Match, *link){
+		"transfer": func(t *testing.T, m *Match, l *link) {
+			tell(t, m, l, "go")
+			ok(t, m.Resolve(1, Target{Match: "other", Game: "market", Key: "key"}.Reply(), nil))
+			wait(2)
+			ok(t, m.Command(l, 2, []byte("buy#1")))
+			ok(t, m.Resolve(2, nil, nil))
+		},
+		"kick": func(t *testing.T, m *Match, l *link) {
+			ok(t, m.Command(l, 1, []byte("buy#1")))
+			ok(t, m.Kick(m.Info().Present[0], "go away"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(t *testing.T) {
+				m, l := startMarket(t, func(c *Config) { c.Format = journal.Latest() })
+				depart(t, m, l)
+				wait(2)
+				if len(m.Info().Present) > 0 || slices.Contains(pendingStages(m), 0) {
+					t.Errorf("%v have seats, and pending: %v", m.Info().Present, pendingStages(m))
+				}
+			})
+		})
+	}
+}

@@ -45,7 +45,9 @@ func (h host) MarkPaid(index int)                 { h.c.pending.MarkPaid(index) 
 func (h host) MarkRefund(handled bool)            { h.c.pending.MarkRefund(handled) }
 func (h host) MarkRepeat(attempt string)          { h.c.pending.MarkRepeat(attempt) }
 
-func (h host) InTransfer(player uint32) bool { return slices.Contains(h.c.pending.Moving(), player) }
+func (h host) Departs(player uint32) bool {
+	return h.c.find(player) == nil || slices.Contains(h.c.pending.Moving(), player)
+}
 
 func (h host) QueueGrant(call game.Call) {
 	h.c.cur.effects |= h.c.pending.QueueGrant(h.c.facts(), call)

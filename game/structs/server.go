@@ -356,7 +356,7 @@ func (m *match) commandOf(player uint32, name []byte) (*callback, error) {
 		if h.awaits != nil && !h.awaits.ReadOnly && m.isYielded(player) { // they might pay, and get nothing
 			return nil, cause.SaveYielded
 		}
-		if h.awaits != nil && m.inTransfer(player) { // the answer would come after they have left
+		if h.awaits != nil && m.departs(player) { // the answer would come after they have left
 			return nil, errors.New("you are moving to another match")
 		}
 		if m.roundIsOver() && !h.duringPause {

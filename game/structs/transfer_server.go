@@ -45,8 +45,8 @@ func (m *match) RandomArrival(kind string, r *game.Rand) []byte {
 	return nil
 }
 
-// inTransfer reports whether a player is on their way to another match, and so must not wait for a service.
-func (m *match) inTransfer(player uint32) bool {
+// departs is cause.Calls.Departs. Such a player must not wait for a service.
+func (m *match) departs(player uint32) bool {
 	r := m.recorder()
-	return r != nil && m.has(behavior.StayingBuyers) && r.Calls.InTransfer(player)
+	return r != nil && m.has(behavior.StayingBuyers) && r.Calls.Departs(player)
 }

@@ -122,8 +122,9 @@ type Calls interface {
 	MarkRepeat(attempt string)
 	// QueueGrant adds a grant beyond the limits of calls.Admit, and keeps its bytes. The caller bounds such grants.
 	QueueGrant(game.Call)
-	// InTransfer reports whether a player is on their way to another match.
-	InTransfer(player uint32) bool
+	// Departs reports whether a player is on their way to another match, or has lost their seat in this tick. Their
+	// last commands then run before their leave.
+	Departs(player uint32) bool
 	// CallCount returns their number.
 	CallCount() int
 	// RequestBytes returns the size of all their requests.

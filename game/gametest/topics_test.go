@@ -2,6 +2,7 @@ package gametest_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +81,23 @@ func TestChecksPlayPublications(t *testing.T) {
 	if err := gametest.Verify(impure, options); err == nil || !strings.Contains(err.Error(), "Gold") {
 		t.Errorf("a handler that is not deterministic: %v", err)
 	}
+}
+
+func TestTopicsMustNotChangeTheState(t *testing.T) {
+	s, err := gametest.New(structs.Rules[Purse]{
+		Def:      game.Def{Name: "impure", Version: 1},
+		Topics:   func(p *Purse) []game.TopicKey { p.Gold = 1; return nil },
+		Handlers: []structs.Handler[Purse]{structs.Published(Chat, func(*Purse, *structs.Tick, string, Line) {})},
+	}.Game(), game.Setup{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if got := fmt.Sprint(recover()); !strings.Contains(got, "Topics has changed the state") {
+			t.Errorf("got %s", got)
+		}
+	}()
+	s.Step()
 }
 
 func TestMistakesInDeclaringTopics(t *testing.T) {

@@ -131,7 +131,7 @@ func (h *Harness) apply(rec *journal.Record) {
 	if !h.m.apply(rec) || h.m.failure.halted {
 		panic(h.m.failure.why)
 	}
-	h.m.followTopics(rec)
+	h.followTopics(rec)
 	h.plan.applied(nil)
 }
 

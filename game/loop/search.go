@@ -143,6 +143,9 @@ func mostCommands(ids []cause.ID) (player uint32) {
 // culprits returns what to skip for an event whose handler has failed. That is all commands of a player who has wasted
 // too much time.
 func (s *search) culprits(id cause.ID, err error) []cause.ID {
+	if isRunaway(err) && id.Kind == cause.Delivery {
+		return s.m.runawayDeliveries(id)
+	}
 	if isRunaway(err) {
 		s.m.charge(id, runawayTime)
 		if id.Kind == cause.Command && s.m.overdrawn(id.Player) {

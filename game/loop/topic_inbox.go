@@ -29,6 +29,8 @@ type share struct {
 	waiting int
 	taken   int // by the record of tick
 	tick    uint32
+
+	suspended uint32 // of a topic: before this tick, its deliveries are dropped
 }
 
 // takenBy returns what the record of a tick has taken so far.
@@ -98,11 +100,17 @@ func (b *topicInbox) put(d *Delivery) error {
 }
 
 // take adds the oldest deliveries to a record: up to a weight for each key, twice that for each topic, and a number for
-// all. Those of one key keep their order.
-func (b *topicInbox) take(rec *journal.Record, quota, room int) {
+// all. Those of one key keep their order. It returns how many it has dropped.
+func (b *topicInbox) take(rec *journal.Record, quota, room int) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.waiting = slices.DeleteFunc(b.waiting, func(d waitingDelivery) bool {
+		if rec.Tick < d.of.topic.suspended {
+			d.of.take(d.weight)
+			d.of.topic.take(d.weight)
+			dropped++
+			return true
+		}
 		if room <= 0 || d.of.takenBy(rec.Tick) >= quota || d.of.topic.takenBy(rec.Tick) >= 2*quota {
 			return false
 		}
@@ -112,6 +120,14 @@ func (b *topicInbox) take(rec *journal.Record, quota, room int) {
 		rec.Events = append(rec.Events, d.event())
 		return true
 	})
+	return dropped
+}
+
+// suspend drops the deliveries of a topic that has been heard, up to a tick.
+func (b *topicInbox) suspend(topic string, until uint32) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.topics[topic].suspended = until
 }
 
 // Deliver queues a publication for the next tick, or a later one if many wait for its key or the match is paused. The

@@ -34,12 +34,20 @@ type topics struct {
 	slow  int             // how often the quota of deliveries is halved; see paceDeliveries
 	muted uint32          // before this tick, the game is not asked, since its last answer had to be stopped
 
+	runaways map[string]runaway // the last of each topic
+
 	// What has been published beyond the rates, in weight times ticks per second.
 	playerDebts map[string]int // by id
 	topicDebts  map[string]int
 
 	unreleased []game.Publication // oldest first
 	ticks      []uint32           // of each of those
+}
+
+// A runaway is a delivery whose handler had to be stopped.
+type runaway struct {
+	tick uint32
+	id   cause.ID
 }
 
 // hears reports whether the game can get deliveries, now or after a pause.
@@ -150,7 +158,8 @@ func (m *Match) planTopics(rec *journal.Record) {
 	}
 	pauses := func(e journal.Event) bool { return e.Kind == journal.EventPause }
 	if len(t.heard) > 0 && !c.paused && !slices.ContainsFunc(rec.Events, pauses) {
-		t.inbox.take(rec, max(1, m.fullQuota()>>t.slow), min(maxDeliveries, limit-len(rec.Events)))
+		dropped := t.inbox.take(rec, max(1, m.fullQuota()>>t.slow), min(maxDeliveries, limit-len(rec.Events)))
+		addCount(&m.cfg.Stats.Topics.lost[lostFailed], uint64(dropped))
 	}
 }
 
@@ -182,6 +191,30 @@ func (m *Match) paceDeliveries(took time.Duration) {
 	case 2*took < m.interval() && t.slow > 0:
 		t.slow--
 	}
+}
+
+// runawayDeliveries returns what to skip for a runaway. Each stalls the match, so if another follows soon, its
+// topic loses all deliveries for a faultWindow.
+func (m *Match) runawayDeliveries(id cause.ID) []cause.ID {
+	t, c := &m.topics, m.core
+	topic, window := c.cur.topics.deliveries[id.Number].Topic, ticks(faultWindow, m.cfg.Hz)
+	if t.runaways == nil {
+		t.runaways = map[string]runaway{}
+	}
+	now := runaway{c.tick, id}
+	last, repeated := t.runaways[topic]
+	t.runaways[topic] = now
+	skips := []cause.ID{id}
+	if !repeated || last == now || c.tick-last.tick >= 2*window {
+		return skips
+	}
+	t.inbox.suspend(topic, c.tick+window)
+	for i, p := range c.cur.topics.deliveries {
+		if p.Topic == topic && uint32(i) > id.Number {
+			skips = append(skips, cause.ID{Kind: cause.Delivery, Number: uint32(i)})
+		}
+	}
+	return skips
 }
 
 // followTopics follows a tick that stands.

@@ -36,7 +36,7 @@ var refusalNames = [...]string{
 const (
 	lostInboxFull  = iota // too many wait for its key or topic
 	lostMisfit            // the game cannot read it
-	lostFailed            // its handler has failed, or the game has not run
+	lostFailed            // its handler has failed, its topic is suspended, or the game has not run
 	lostUnreleased        // too many wait for the release of their ticks, or the match has left before that
 )
 

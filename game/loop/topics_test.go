@@ -41,6 +41,7 @@ type agora struct {
 	log       bytes.Buffer
 	heard     []game.TopicKey
 	asked     int
+	hangs     int
 	published []string
 	numbers   map[uint32]uint32 // of each player's last command
 	step      func(*forum, *structs.Tick)
@@ -92,6 +93,9 @@ func (a *agora) rules() structs.Rules[forum] {
 				switch r.Text {
 				case "panic":
 					panic("no")
+				case "hang":
+					a.hangs++
+					panic(&dynamic.Failure{Text: "stopped", Runaway: true})
 				case "echo":
 					f.say(t, "again")
 				case "slow":
@@ -427,6 +431,26 @@ func TestSlowHandlerGetsFewerDeliveries(t *testing.T) {
 			t.Errorf("%d deliveries in a second, and %d overruns", n, a.cfg.Stats.Overruns.Load()-overruns)
 		}
 	})
+}
+
+func TestHandlerThatKeepsHangingSuspendsItsTopic(t *testing.T) {
+	a := openAgora(t, nil)
+	a.must(a.tell("global", "hang"))
+	a.must(a.tell("global", "one"))
+	a.run(1)
+	a.expectHeard("global one")
+	for range 100 {
+		a.must(a.tell("global", "hang"))
+	}
+	a.must(a.deliver(bulletin.Of("all"), "1"))
+	a.run(300)
+	a.must(a.tell("global", "two"))
+	a.run(1)
+	a.expectHeard("global one", "news 1", "global two")
+	a.expectCounts(map[string]uint64{"failed": 101})
+	if a.hangs != 2 {
+		t.Errorf("the handler has hung %d times", a.hangs)
+	}
 }
 
 func TestPublicationsOfCommandsCountAgainstTheirPlayer(t *testing.T) {

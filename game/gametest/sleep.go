@@ -81,7 +81,7 @@ func (s *Sim) checkAbsence() error {
 				l.Name("NextDeadline"), deadline, l.Name("Step"), l.Name("Tick.N"), difference(l, state, now))
 		case s.effects() != before:
 			return fmt.Errorf("%s returned %d, but %s acted earlier, without an event or input: "+
-				"it sent, emitted, called, ended, or used %s or %s",
+				"it sent, emitted, published, called, ended, or used %s or %s",
 				l.Name("NextDeadline"), deadline, l.Name("Step"), l.Name("Tick.Rand"), l.Name("Tick.NewID"))
 		}
 	}
@@ -98,5 +98,6 @@ type effects struct {
 
 func (s *Sim) effects() effects {
 	calls := len(s.Calls) + len(s.Transfers) + len(s.BoardWrites)
-	return effects{s.harness.Rand(), s.NextID(), s.Messages, len(s.Emitted), calls, len(s.Players), s.Ended, s.Locked}
+	emitted := len(s.Emitted) + len(s.Published)
+	return effects{s.harness.Rand(), s.NextID(), s.Messages, emitted, calls, len(s.Players), s.Ended, s.Locked}
 }

@@ -55,17 +55,19 @@ func TestMirror(t *testing.T) {
 	}, {
 		name: "Rules", file: "rules.ts", inGo: membersOf(reflect.TypeFor[structs.Rules[struct{}]]()),
 		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Renamed Leave Commands Handlers Input
-			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint`),
+			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint Topics`),
 		leftToGo: strings.Fields(`Look`),
-		added:    strings.Fields(`Room Named Services Scores Transfers Grants Constants`), // most are in Go's Def
+		added:    strings.Fields(`Room Named Services Scores Transfers Grants Publishes Constants`), // see Go's Def
 	}, {
 		name: "Tick", file: "tick.ts", inGo: tick,
 		mirrored: strings.Fields(`N Hz Dt Now Intermission Predicting Revived Rand Players Events Player RoomHost Lineup
 			Lag NewID Shuffle Send SendPredicted After At Cancel Call SetTeam Kick Lock SetAbsent End Finish
 			CallOffRound CallOffMatch FinalScore AddPoints BestPoints Emit Log Saw`),
 		// The handlers, the methods of transfers and grants, and t.now.
-		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant Invocations`),
-		leftToGo:  strings.Fields(`Host Inputs`),
+		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant Invocations
+			Publications`),
+		leftToGo: strings.Fields(`Host Inputs`),
+		added:    strings.Fields(`Publish`), // a method of structs.Topic
 	}} {
 		listed := slices.Concat(x.mirrored, x.otherwise, x.leftToGo)
 		sameNames(t, x.name+" in Go", x.inGo, listed)

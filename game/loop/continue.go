@@ -41,6 +41,9 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 		return nil, err
 	}
 	core.head.Epoch = cfg.Epoch
+	if cfg.Restored {
+		core.renewStoredKey(cfg.Key)
+	}
 	if m, err = assemble(cfg, core, sink); err != nil {
 		return nil, err
 	}

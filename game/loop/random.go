@@ -36,8 +36,17 @@ func (c *Core) renewKey(key journal.Key) {
 	}
 	if !c.has(behavior.KeyedRandom) {
 		c.head.Key = journal.Key{}
-	} else if c.hasKey() {
+	} else if c.hasKey() && c.head.World { // the seed of another match's round follows from its key
 		c.head.Key = key
+	}
+}
+
+// renewStoredKey is renewKey for a lasting match that continues from a stored state. Players may have seen what
+// followed, as before a revival, and a node cannot tell whether it comes from a backup. A match with a seed goes on.
+func (c *Core) renewStoredKey(key journal.Key) {
+	if c.has(behavior.RestoredRandom) && c.hasKey() && key != (journal.Key{}) && (c.head.World || c.CanSleep()) {
+		c.renewKey(key)
+		c.savedFor = 0
 	}
 }
 

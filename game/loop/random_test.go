@@ -156,6 +156,37 @@ func TestRestoredWorldDrawsOtherNumbers(t *testing.T) {
 	}
 }
 
+func TestRevivedWorldDrawsOtherNumbers(t *testing.T) {
+	for name, c := range map[string]struct {
+		format   journal.Format
+		key      journal.Key
+		restored bool
+		want     int
+	}{
+		"revived":  {journal.Latest(), journal.Key{1}, true, 3},
+		"failover": {journal.Latest(), journal.Key{1}, false, 1},
+		"seeded":   {journal.Latest(), journal.Key{}, true, 1},
+		"earlier":  {journal.Format11, journal.Key{1}, true, 1},
+	} {
+		plain, shuffled := map[uint64]bool{}, map[game.Rand]bool{}
+		for life := range byte(3) {
+			core, _ := newDealerIn(t, c.format, c.key)
+			core.head.World = true
+			core.head.Match, core.head.Name = "w", "town"
+			deal(t, core)
+			cfg := Config{ID: "w", Epoch: 2, Game: core.def, Restored: c.restored, Key: journal.Key{2, life}}
+			_, err := continued(cfg, core, noSink{})
+			ok(t, err)
+			plain[core.rand.Uint64()] = true
+			deal(t, core)
+			shuffled[core.rand] = true
+		}
+		if len(plain) != c.want || len(shuffled) != c.want {
+			t.Errorf("%s: three lives have %d numbers and %d shuffles, want %d", name, len(plain), len(shuffled), c.want)
+		}
+	}
+}
+
 func TestImportedWorldGetsANewKey(t *testing.T) {
 	for _, format := range []journal.Format{journal.Format7, journal.Latest()} {
 		c, _ := newDealer(t, journal.Key{1})

@@ -98,7 +98,7 @@ const (
 	UndoneRefusals  = Behavior(journal.Format12) // a command, method or grant that is refused changes nothing
 	UndoneSteps     = Behavior(journal.Format12) // a Step of package structs that fails costs only itself
 	GuardedMessages = Behavior(journal.Format12) // the tags own and team also hide fields in messages and results
-	RestoredRandom  = Behavior(journal.Format12) // a restored or imported world draws other numbers than before
+	RestoredRandom  = Behavior(journal.Format12) // a lasting match draws new numbers after a stored state
 
 	WaitsForSaves  = Behavior(journal.Format12) // an event that would change a yielded save waits for it
 	FinalPurchases = Behavior(journal.Format12) // a match that has ended waits for its buyers as a leave does

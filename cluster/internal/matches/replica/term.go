@@ -39,7 +39,7 @@ func (s *Standby) adopt() {
 	was, is := &s.head, &s.header
 	if was.Version != is.Version || was.Format != is.Format || was.Outbox != is.Outbox ||
 		was.LargeSaves != is.LargeSaves || was.SmallSaves != is.SmallSaves ||
-		was.SeatHold != is.SeatHold || s.rules.New == nil {
+		was.SeatHold != is.SeatHold || was.Key != is.Key || s.rules.New == nil {
 		s.core = nil // of other rules
 	}
 	s.head, s.rules = s.header, s.def

@@ -82,13 +82,14 @@ func (c *Core) Closing() bool { return c.finale.Closing() && !c.stopped }
 // locked reports whether the game or its finale refuses newcomers.
 func (m *Match) locked() bool { return m.core.later.locked || m.core.finale.On() && m.core.Closing() }
 
-// dismiss follows a tick of a match that lingers. It tells all but the buyers that the match is over. Their seats stay,
-// since those are in its result, and events may still change their saves. rows returns the state of that tick.
+// dismiss follows a tick of a match that lingers. It tells the players that the match is over, except buyers and those
+// who are being transferred. Their seats stay, since those are in its result, and events may still change their saves.
+// rows returns the state of that tick.
 func (p *planner) dismiss(rows func() *game.Rows) {
-	buyers := p.core.buyers()
+	buyers, moving := p.core.buyers(), p.core.pending.Moving()
 	for _, s := range p.seats {
 		x := p.core.find(s.number)
-		if s.dismissed || x == nil || buyers.Awaits(s.number) {
+		if s.dismissed || x == nil || buyers.Awaits(s.number) || slices.Contains(moving, s.number) {
 			continue
 		}
 		s.dismissed = true

@@ -50,6 +50,15 @@ func duelDef(rounds int) game.Def {
 		Step: func(m *duel, _ *tick) { m.Played++ },
 		Commands: []structs.Handler[duel]{
 			ending("finish", (*tick).Finish), ending("end", (*tick).End),
+			structs.Command("tip", func(_ *duel, t *tick, player uint32, _ struct{}) error {
+				till.Call(t, player)
+				return nil
+			}),
+			structs.Command("home", func(_ *duel, t *tick, _ uint32, _ struct{}) error {
+				t.Finish("won")
+				town := game.Destination{Name: "town"}
+				return t.Tick.Transfer(game.Transfer{Kind: "home", Players: []uint32{1, 2}, To: town})
+			}),
 			structs.Await("buy", till, func(m *duel, _ *tick, player uint32, _ struct{}) (uint32, error) {
 				m.Played++
 				return player, nil
@@ -143,9 +152,9 @@ func TestPurchaseOutlastsEveryEnd(t *testing.T) {
 					len(fixed.Pending.Rounds) != min(1, len(c.result)) {
 					t.Fatalf("right after the end: %+v", fixed)
 				}
-				d.send(d.b, "buy")
+				d.send(d.a, "buy")
 				reply, _ := d.Invoke("recipe", []byte("{}"))
-				ok(t, d.Leave(d.b))
+				ok(t, d.Remove("b", "left"))
 				ok(t, d.Leave(d.a))
 				wait(20)
 				if err := (<-reply).Err; !errors.Is(err, ErrNotInvoked) || d.played() != played {
@@ -214,7 +223,7 @@ func TestOnlyBuyersStayForASlowService(t *testing.T) {
 	} {
 		inDuel(t, 0, func(d *duelRig) {
 			end(d)
-			wait(11 * 30)
+			wait(3)
 			again := &link{name: "again"}
 			ok(d.t, d.Attach(again, who("b")))
 			wait(60 * 30)
@@ -230,6 +239,29 @@ func TestOnlyBuyersStayForASlowService(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPlayersStayForAnAnswerThatIsNoPurchase(t *testing.T) {
+	inDuel(t, 0, func(d *duelRig) {
+		d.send(d.b, "tip")
+		d.send(d.b, "finish")
+		wait(9 * 30)
+		early := d.b.gone
+		wait(2 * 30)
+		if early != 0 || d.b.gone != GoneOver || d.a.gone != 0 {
+			d.t.Errorf("b is gone: %v, then %v; a: %v", early, d.b.gone, d.a.gone)
+		}
+	})
+}
+
+func TestPlayerWhoTravelsWithABuyerStays(t *testing.T) {
+	inDuel(t, 0, func(d *duelRig) {
+		d.send(d.b, "home")
+		wait(15 * 30)
+		if i := d.Info(); !i.Lingering || len(i.Moving) != 2 || d.b.gone != 0 {
+			d.t.Errorf("b is gone: %v, in %+v", d.b.gone, i)
+		}
+	})
 }
 
 func TestShutdownDoesNotWaitForASlowService(t *testing.T) {
@@ -256,10 +288,10 @@ func TestMatchOfAQueueIsConcludedBeforeItsBuyerIsServed(t *testing.T) {
 		d.a, d.b = d.enter("a"), d.enter("b")
 		d.send(d.a, "buy#1")
 		d.send(d.b, "finish")
-		wait(30)
+		wait(3)
 		early := d.Info()
 		wait(70 * 30)
-		if i := d.Info(); early.Concluded || !i.Concluded || i.Outcome != 0 || i.Leaver("b") {
+		if i := d.Info(); !early.Concluded || !i.Concluded || i.Outcome != 0 || i.Leaver("b") {
 			t.Errorf("concluded at once: %v; later: %+v", early.Concluded, i)
 		}
 	})

@@ -27,7 +27,7 @@ type State struct {
 
 	// With behavior.FinalPurchases.
 	hurried   bool // the node cannot wait beyond left
-	lingering bool // left has run out, and the match waits only for buyers and yielded saves
+	lingering bool // the match waits only for buyers, yielded saves and transfers
 }
 
 // PlayerScore is a line of the score table with the player's name.
@@ -110,7 +110,7 @@ func (s *State) DeferEnd(f Facts, deserted bool) bool {
 func (s *State) EndTick(f Facts) (waits bool) {
 	s.obey(f)
 	s.left -= min(s.left, 1)
-	s.lingering = s.lingering || s.left == 0 && s.lingers(f)
+	s.lingering = s.lingering || s.lingers(f) && (s.left == 0 || !concernsAll(f))
 	return s.delaysEnd(f)
 }
 
@@ -126,8 +126,22 @@ func (s *State) lingers(f Facts) bool {
 	if !behavior.FinalPurchases.In(f.Head.Format) || s.hurried && s.left == 0 {
 		return false
 	}
-	facts := pending.Facts{Head: f.Head, Tick: f.Tick}
-	return f.AwaitsSaves || f.Pending.Buyers(facts, f.Game, f.Def.Saves && f.Head.HasStore(), false).Any()
+	return f.AwaitsSaves || buyers(f).Any()
+}
+
+func buyers(f Facts) pending.Buyers {
+	return f.Pending.Buyers(pending.Facts{Head: f.Head, Tick: f.Tick}, f.Game, f.Def.Saves && f.Head.HasStore(), false)
+}
+
+// concernsAll reports whether a call is open that is no purchase and no transfer. Its answer may be for any player.
+func concernsAll(f Facts) bool {
+	others := 0
+	for _, c := range f.Pending.Calls() {
+		if c.Service != pending.TransferService {
+			others++
+		}
+	}
+	return others > buyers(f).Purchases()
 }
 
 // delaysEnd reports whether a match that has ended still waits.

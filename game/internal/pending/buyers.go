@@ -43,6 +43,17 @@ func (b Buyers) Any() bool {
 	return b.awaits(func(buyer uint32) bool { return buyer != 0 }, math.MaxUint32)
 }
 
+// Purchases returns for how many recent calls anybody waits.
+func (b Buyers) Purchases() (n int) {
+	b.awaits(func(buyer uint32) bool {
+		if buyer != 0 {
+			n++
+		}
+		return false
+	}, math.MaxUint32)
+	return n
+}
+
 // awaits reports whether one of some players waits for a recent call whose number is below a limit.
 func (b Buyers) awaits(counts func(buyer uint32) bool, below uint32) bool {
 	defer func() { _ = recover() }() // nobody waits if the game panics; it is called outside of ticks

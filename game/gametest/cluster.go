@@ -74,7 +74,8 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 	if i < 0 {
 		return nil, fmt.Errorf("no such game: %q", to.Game)
 	}
-	def, setup := c.Games[i], game.Setup{Seed: uint64(len(c.Matches) + 1), Name: to.Name, Settings: to.Settings}
+	def := loop.WithSharedSaves(c.Games)[i]
+	setup := game.Setup{Seed: uint64(len(c.Matches) + 1), Name: to.Name, Settings: to.Settings}
 	if to.Name != "" {
 		for _, s := range c.Matches {
 			if s.Def.Name == def.Name && s.Setup.Name == to.Name && !s.harness.Over() {

@@ -126,7 +126,7 @@ func decodeHeader(b []byte) (Header, error) {
 		h.Store, h.Outbox = features&featureStore != 0, features&featureOutbox != 0
 		h.LargeSaves, h.World = features&featureLargeSaves != 0, features&featureWorld != 0
 		h.LargePayloads = features&featurePayloads != 0
-		h.SmallSaves = features&featureSmallSaves != 0
+		h.SmallSaves, h.MergedSaves = features&featureSmallSaves != 0, features&featureMerged != 0
 		if features&featureName != 0 {
 			h.Name = d.string()
 			d.bad = d.bad || h.Name == ""

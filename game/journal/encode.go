@@ -65,6 +65,9 @@ func appendHeader(b []byte, h *Header) []byte {
 	if h.SmallSaves {
 		features |= featureSmallSaves
 	}
+	if h.MergedSaves {
+		features |= featureMerged
+	}
 	if h.World {
 		features |= featureWorld
 	}
@@ -103,7 +106,8 @@ const (
 	featurePinned     = 1 << 6 // from Format8 on; MinClient and Static follow the key
 	featurePayloads   = 1 << 7 // from Format11 on
 	featureSmallSaves = 1 << 8 // from Format12 on
-	knownFeatures     = featureSmallSaves<<1 - 1
+	featureMerged     = 1 << 9 // likewise
+	knownFeatures     = featureMerged<<1 - 1
 )
 
 // appendRecord appends a record's payload: flags, hash, events, inputs, sections. The tick is in the block's head.

@@ -70,8 +70,8 @@ func (h *Header) Validate() error {
 		return fmt.Errorf("journal header: a pinned match needs format %d", Format8)
 	case h.LargePayloads && h.Format < Format11:
 		return fmt.Errorf("journal header: large payloads need format %d", Format11)
-	case h.SmallSaves && h.Format < Format12:
-		return fmt.Errorf("journal header: small saves need format %d", Format12)
+	case (h.SmallSaves || h.MergedSaves) && h.Format < Format12:
+		return fmt.Errorf("journal header: small or merged saves need format %d", Format12)
 	case len(h.Static) > MaxDeflatedStatic:
 		return fmt.Errorf("%w: static data of %d bytes", ErrLimit, len(h.Static))
 	}

@@ -30,6 +30,8 @@ type Header struct {
 	LargeSaves bool
 	// SmallSaves says that they have only game.MaxSave bytes otherwise, as in all earlier formats. From Format12 on.
 	SmallSaves bool
+	// MergedSaves is game.Def.MergedSaves. From Format12 on.
+	MergedSaves bool
 
 	Name  string // of a named match. From Format5 on
 	World bool   // the match sleeps instead of ending when it is empty. From Format5 on

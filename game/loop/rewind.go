@@ -67,7 +67,7 @@ func (c *Core) Replace(head journal.Header, present []byte) ([]Emitted, error) {
 		nowPending, nowContest = &now.pending, &now.contest
 		c.head.Format, c.head.Store, c.head.Outbox = max(head.Format, neededFormat(&c.def)), head.Store, head.Outbox
 		c.head.LargeSaves = head.LargeSaves || c.head.LargeSaves && head.HasStore()
-		c.head.SmallSaves = hasSmallSaves(&c.def, c.head.Format)
+		c.head.SmallSaves, c.head.MergedSaves = sharingOf(&c.def, c.head.Format)
 	}
 	c.head.Match, c.head.Name, c.head.Epoch, c.head.Started = head.Match, head.Name, head.Epoch, head.Started
 	c.setTime(max(c.now(), now.now()))

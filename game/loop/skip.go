@@ -33,6 +33,7 @@ func Withholds(rec *journal.Record) bool {
 func (c *Core) trackTick(rec *journal.Record) {
 	c.causes.BeginTick(rec.Tick, rec.Hash == 0 && c.head.Format.Allows(journal.EventSkip))
 	c.causes.Calls, c.causes.SaveLimit = host{c}, 0
+	c.causes.Merges = c.head.MergedSaves
 	if c.storesSaves() {
 		c.causes.SaveLimit = c.head.SaveLimit()
 	}

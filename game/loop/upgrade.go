@@ -113,7 +113,7 @@ func (c *Core) migrate(m game.Migration) error {
 	}
 	stopped := c.stopped
 	c.log.on = true
-	c.cur.reseeds = migrationDraws
+	c.cur.reseeds, c.causes.Merges = migrationDraws, c.head.MergedSaves
 	c.cur.topics.migrates = true
 	c.seedStep()
 	w.Migrate(&c.cur.step, m)
@@ -139,8 +139,9 @@ func (c *Core) Raise(f journal.Format) bool {
 	}
 	f = max(f, neededFormat(&c.def))
 	large := c.head.LargeSaves || c.def.LargeSaves && c.head.HasStore()
-	small := hasSmallSaves(&c.def, max(f, c.head.Format))
-	unchanged := c.head.Format >= f && c.head.Outbox && c.head.LargeSaves == large && c.head.SmallSaves == small
+	small, merged := sharingOf(&c.def, max(f, c.head.Format))
+	unchanged := c.head.Format >= f && c.head.Outbox && c.head.LargeSaves == large &&
+		c.head.SmallSaves == small && c.head.MergedSaves == merged
 	if !behavior.OptionalFeatures.In(f) || f > journal.Latest() || unchanged {
 		return false
 	}
@@ -150,7 +151,7 @@ func (c *Core) Raise(f journal.Format) bool {
 		c.adoptFormat()
 	}
 	c.head.Outbox, c.head.LargeSaves, c.savedFor = true, large, 0
-	c.head.SmallSaves = small
+	c.head.SmallSaves, c.head.MergedSaves = small, merged
 	return true
 }
 

@@ -18,7 +18,7 @@ func Saved[T any](t *Tick, player uint32) (T, error) {
 }
 
 // SetSaved replaces a player's save with the JSON encoding of save; see [game.Tick.Save]. If a later version of the
-// game has written the save, the members that T lacks are kept; see [MergeSave].
+// game has written the save, or another game shares it, the members that T lacks are kept; see [MergeSave].
 //
 // It logs and returns an error, and leaves the save unchanged, if the existing save does not decode into T, if the new
 // one is too large or contains a NaN or an infinity, or if there is no such player or no store. To overwrite a save

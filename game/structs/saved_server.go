@@ -4,10 +4,12 @@ package structs
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"reflect"
 
 	"github.com/overtime-server/overtime/game/internal/behavior"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -71,7 +73,7 @@ func (t *Tick) storeSave(player uint32, save, present any) (err error) {
 // in a tick in which the others do not.
 func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
 	stored, later := t.Tick.Saved(player), []byte(nil)
-	if t.writerOf(player) == laterVersion {
+	if t.writerOf(player) == laterVersion || len(stored) > 0 && t.mergesSaves() {
 		later = t.adapt(reflect.TypeOf(save), stored)
 	}
 	data, err := merging{similar: t.match.has(behavior.SimilarElements)}.encodeSave(later, save)
@@ -86,6 +88,12 @@ func (t *Tick) encodeSave(player uint32, save any) ([]byte, error) {
 		return plain, nil
 	}
 	return data, nil
+}
+
+// mergesSaves reports whether a save may have members of another game.
+func (t *Tick) mergesSaves() bool {
+	tracker := cmp.Or(cause.Of(t.Tick), cause.Hidden(t.Tick))
+	return tracker != nil && tracker.Merges
 }
 
 // loadSave is the function loadSave for a player's save, if they have one.

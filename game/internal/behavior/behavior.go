@@ -92,6 +92,7 @@ const (
 	LargePayloads         = Behavior(journal.Format11) // game.Def.LargePayloads applies; a longer command is dropped
 
 	SimilarElements = Behavior(journal.Format12) // a changed element of a later version's save keeps its unknown fields
+	MergedSaves     = Behavior(journal.Format12) // game.Def.MergedSaves applies
 	FittedValues    = Behavior(journal.Format12) // TypeScript converts numbers, and a handler that loses a write fails
 	LongValues      = Behavior(journal.Format12) // strings and saves have 16 KiB, and only lengthening one can fail
 

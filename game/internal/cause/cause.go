@@ -157,6 +157,7 @@ type Tracker struct {
 	Format    journal.Format
 	New       bool // the record is being made, not replayed
 	SaveLimit int  // in bytes; 0 if saves are not stored
+	Merges    bool // journal.Header.MergedSaves
 	Calls     Calls
 	Watched   []uint32 // players whose saves are checked after each handler
 	Yielded   []uint32 // players whose saves must not change, because another match may have them

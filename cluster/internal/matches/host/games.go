@@ -3,7 +3,6 @@ package host
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
@@ -12,22 +11,6 @@ import (
 
 // Games are the rules that a node has; the first are the default.
 type Games []game.Def
-
-// WithSharedLimits returns a copy in which the games that share their saves have the same size limit for those.
-func (l Games) WithSharedLimits() Games {
-	all := slices.Clone(l)
-	for _, small := range l {
-		if !small.Saves || small.SaveLimit() != game.MaxSave {
-			continue
-		}
-		for i, def := range l {
-			if def.Saves && SaveName(def) == SaveName(small) {
-				all[i].SmallSaves = true
-			}
-		}
-	}
-	return all
-}
 
 // Find finds a game by name; "" is the first. Errors wrap vocab.ErrGame.
 func (l Games) Find(name string) (game.Def, error) {

@@ -117,7 +117,7 @@ func (r *Rewind) AsNew(id string, spec vocab.MatchSpec, format journal.Format, s
 	head.Match, head.Name, head.Epoch, head.Started = id, spec.Name, 1, time.Now().UnixMilli()
 	head.Format, head.Key = format, journal.Key{} // Over gives it a key
 	head.Store, head.Outbox, head.LargeSaves = store, true, store && r.def.LargeSaves
-	head.SmallSaves = false // Over decides
+	head.SmallSaves, head.MergedSaves = false, false // Over decides
 	blank := &File{Description: Description{Spec: spec}, Header: head}
 	err := sandbox.Run(LoadTime, func() error {
 		core, err := loop.NewCore(r.def, head)

@@ -38,7 +38,7 @@ func (s *Standby) upgrades() bool { return s.def.Version != s.header.Version }
 func (s *Standby) adopt() {
 	was, is := &s.head, &s.header
 	if was.Version != is.Version || was.Format != is.Format || was.Outbox != is.Outbox ||
-		was.LargeSaves != is.LargeSaves || was.SmallSaves != is.SmallSaves ||
+		was.LargeSaves != is.LargeSaves || was.SmallSaves != is.SmallSaves || was.MergedSaves != is.MergedSaves ||
 		was.SeatHold != is.SeatHold || was.Key != is.Key || s.rules.New == nil {
 		s.core = nil // of other rules
 	}

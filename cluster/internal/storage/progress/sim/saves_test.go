@@ -45,7 +45,8 @@ func heroGames[Hero any](realmVersion, innVersion uint32, change func(*Hero)) (g
 			}
 			return true, nil
 		})
-		rules.Handlers = append(rules.Handlers, handler)
+		declared := structs.PlayerSave(func(*simtest.Realm, uint32) *Hero { return nil }) // or they would always merge
+		rules.Handlers = append(rules.Handlers, handler, declared)
 		games = append(games, rules.Game())
 	}
 	return games

@@ -23,7 +23,7 @@ func (s *Sim) checkCommand(data []byte) {
 
 // checkTexts follows a Step. It warns of each field whose string is too long.
 func (s *Sim) checkTexts() {
-	for _, field := range s.Rows.TruncatedFields() {
+	for _, field := range s.tooLong {
 		s.warnOfSize("a string in "+field+" is too long", game.MaxLargePayload, "")
 	}
 }

@@ -50,22 +50,30 @@ func TestTruncatedStringsAreNamed(t *testing.T) {
 		}
 		s.Command(s.Join(game.Player{}), []byte(`hang "`+strings.Repeat("x", c.size)+`"`))
 		s.Run(3)
-		if got := s.Rows.TruncatedFields(); !slices.Equal(got, c.want) {
-			t.Errorf("%d bytes: truncated %q, want %q", c.size, got, c.want)
+		hung := len(structs.State[exhibition](s.Match).Pictures) > 0
+		if err := s.Rows.Check(); err != nil || hung != (c.want == nil) {
+			t.Errorf("%d bytes: the command has happened: %v; the rows have %v", c.size, hung, err)
 		}
-		err = s.Rows.Check()
 		if c.want == nil {
-			if err != nil || len(s.Logged) > 0 {
-				t.Errorf("%d bytes: %v, and the log has %q", c.size, err, s.Logged)
+			if len(s.Logged) > 0 {
+				t.Errorf("%d bytes: the log has %q", c.size, s.Logged)
 			}
 			continue
-		}
-		if err == nil || !strings.Contains(err.Error(), strings.Join(fields, ", ")) {
-			t.Errorf("%d bytes: %v", c.size, err)
 		}
 		if len(s.Logged) != 1+len(fields) || !strings.Contains(s.Logged[0], "command is too long") ||
 			!strings.Contains(s.Logged[1], fields[0]) {
 			t.Errorf("%d bytes: the log has %q", c.size, s.Logged)
+		}
+
+		m, text := structs.State[exhibition](s.Match), strings.Repeat("x", c.size) // no event is to blame for these
+		m.Title, m.Pictures = text[:game.MaxLargePayload], []exhibit{{1, text}}
+		m.Lines, m.Notes = []string{"", text}, map[string]string{"a": text}
+		s.Step()
+		if got := s.Rows.TruncatedFields(); !slices.Equal(got, c.want) {
+			t.Errorf("%d bytes: truncated %q, want %q", c.size, got, c.want)
+		}
+		if err := s.Rows.Check(); err == nil || !strings.Contains(err.Error(), strings.Join(fields, ", ")) {
+			t.Errorf("%d bytes: %v", c.size, err)
 		}
 	}
 }

@@ -110,6 +110,7 @@ type Sim struct {
 	yieldedFault *cause.Notice // of the last attempt to change a save that its seat has given up
 	senderless   []string      // see senders.go
 	warned       []string      // see payloads.go
+	tooLong      []string      // the fields whose strings have been that in the last tick
 }
 
 // A Message records a call of Tick.Send.
@@ -334,8 +335,8 @@ func (s *Sim) Player(number uint32) *game.Player {
 }
 
 // Closing reports whether the match has ended with open calls to its services, and still waits for their answers. As on
-// a server, it does so for up to 10 s. After such an end, Step gives the game nothing but those answers, the outcomes of
-// transfers and grants, and the players who come or go.
+// a server, it does so for up to 10 s, or longer for a purchase. After such an end, Step gives the game nothing but
+// those answers, the outcomes of transfers and grants, and the players who come or go.
 func (s *Sim) Closing() bool { return s.harness.Closing() }
 
 // expectsAnswer reports whether the next tick of a closing match has an answer, without the test's help.

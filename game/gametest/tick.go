@@ -67,6 +67,7 @@ func (s *Sim) runTick() {
 		maps.Clone(s.FinalScores), maps.Clone(s.Absent)}
 	s.Kicked, s.late = s.Kicked[:0], s.final && !h.Closing()
 	s.unsaved, s.invoked = nil, nil
+	s.tooLong = nil
 	s.writes = s.writes[:0]
 	s.answered, s.stepping = false, true
 	s.Tick++
@@ -80,7 +81,6 @@ func (s *Sim) runTick() {
 	s.show()
 	s.showPublished()
 	s.noteSenderless()
-	s.Collect()
 	s.checkTexts()
 }
 
@@ -244,10 +244,26 @@ func (l logic) Migrate(t *game.Tick, change game.Migration) {
 // Rows implements game.Match.
 func (l logic) Rows(r *game.Rows) { l.sim.Match.Rows(r) }
 
-// Save implements game.Match. It leaves out the state where nothing can load it: at the start, and before a tick of a
-// game on rows without saves, which is never undone.
+// Collect implements loop.HarnessGame. It notes the strings that are too long, since their event may be undone.
+func (l logic) Collect() *game.Rows {
+	s := l.sim
+	s.Collect()
+	if fields := s.Rows.TruncatedFields(); len(fields) > 0 {
+		s.tooLong, s.unsaved = fields, s.Rows.Check()
+	}
+	if !l.undoes() {
+		return nil
+	}
+	return s.Rows
+}
+
+// undoes is false for a game on rows without saves, whose ticks are never undone.
+func (l logic) undoes() bool { return l.sim.Def.TypeInfo != "" || l.sim.Def.Saves }
+
+// Save implements game.Match. It leaves out the state where nothing can load it: at the start, and before a tick that
+// is never undone.
 func (l logic) Save(b []byte) []byte {
-	if s := l.sim; s.harness == nil || s.stepping && s.Def.TypeInfo == "" && !s.Def.Saves {
+	if s := l.sim; s.harness == nil || s.stepping && !l.undoes() {
 		return b
 	}
 	return l.sim.Match.Save(b)

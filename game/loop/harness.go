@@ -37,6 +37,9 @@ type Harness struct {
 type HarnessGame interface {
 	game.Match
 	hosting.Wrapper
+
+	// Collect follows each run of a tick. It returns the rows of the state, or nil if the tick cannot be undone.
+	Collect() *game.Rows
 }
 
 // NewHarness returns a match whose round has begun with a setup. It keeps def, which has its defaults, and follows
@@ -133,6 +136,17 @@ func (h *Harness) apply(rec *journal.Record) {
 	}
 	h.followTopics(rec)
 	h.plan.applied(nil)
+}
+
+// tryTested is tryOnce in a test, which stops at a panic, and judges the size of the state and of its rows itself.
+func (m *Match) tryTested(rec *journal.Record) error {
+	if err := m.applyOnce(rec); err != nil {
+		return err
+	}
+	if rows := m.core.world.(HarnessGame).Collect(); rows != nil {
+		return m.checkTexts(rows)
+	}
+	return nil
 }
 
 // open begins the record of the next tick.

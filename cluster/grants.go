@@ -26,17 +26,18 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 // and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more. That
 // includes a repeat with other data by another version of the game.
 //
-// While the store is unreachable, Give keeps trying until ctx ends or the node stops. The error then wraps
-// admin.ErrUnreachable, and the store may have the grant: repeat the call. After any other error this call has given
-// nothing. It wraps [game.ErrCallRefused] if the player is unknown or deleted, too many grants wait for them, or no
-// game accepts the kind. It also wraps admin.ErrKeyReused if the key has been used for another grant.
+// While the store is unreachable, Give keeps trying until ctx ends or the node stops. In a [Service], it outlasts the
+// timeout of the call. The error then wraps admin.ErrUnreachable, and the store may have the grant: repeat the call.
+// After any other error this call has given nothing. It wraps [game.ErrCallRefused] if the player is unknown or
+// deleted, too many grants wait for them, or no game accepts the kind. It also wraps admin.ErrKeyReused if the key has
+// been used for another grant.
 //
 // A player is known once they have entered a match or signed in, or [Node.Who] has returned them.
 func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
 	if n.progress == nil {
 		return errNoStore
 	}
-	return n.progress.Give(ctx, g, key)
+	return outlastCall(ctx, func(ctx context.Context) error { return n.progress.Give(ctx, g, key) })
 }
 
 // AddPoints adds points to a player's entry on a leaderboard, with the rules of [Writes]. It does so once for a key,
@@ -55,7 +56,21 @@ func (n *Node) writeBoard(ctx context.Context, w game.BoardWrite, key string) er
 	if n.progress == nil {
 		return errNoStore
 	}
-	return n.progress.Score(ctx, w, key)
+	return outlastCall(ctx, func(ctx context.Context) error { return n.progress.Score(ctx, w, key) })
+}
+
+// callContext is the key under which the context of a service's call has itself.
+type callContext struct{}
+
+// outlastCall runs a write with an idempotency key, and goes on if it has been cut short by the end of a service's
+// call. The service may have charged a player, and nobody repeats a call that has timed out.
+func outlastCall(ctx context.Context, write func(context.Context) error) error {
+	err := write(ctx)
+	call, inService := ctx.Value(callContext{}).(context.Context)
+	if err != nil && inService && call.Err() != nil && !errors.Is(err, game.ErrCallRefused) {
+		return write(context.WithoutCancel(ctx))
+	}
+	return err
 }
 
 // checkGrants reports a kind of grant that would not say which save gets it.

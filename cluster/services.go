@@ -129,6 +129,7 @@ func (n *Node) newDispatcher() *outbox.Dispatcher {
 	for _, s := range n.cfg.Services {
 		cfg.Services = append(cfg.Services, outbox.Service{Name: s.Name, Concurrency: s.Concurrency,
 			Func: func(ctx context.Context, c outbox.Call, request []byte) ([]byte, error) {
+				ctx = context.WithValue(ctx, callContext{}, ctx)
 				return s.Func(ctx, Call{Key: c.Key, Match: c.Match, Game: c.Game, Node: n}, request)
 			}})
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // shop is a node whose game accepts gold, and whose database can go down.
@@ -20,13 +21,33 @@ type shop struct {
 	node
 	*cluster.Node
 	down atomic.Bool
+	sold chan error // of the grant of each call of tillGame
+}
+
+// tillGame sells to whoever joins, by a call that times out after a second.
+func tillGame() game.Def {
+	type till struct {
+		Sales int32 `show:"all"`
+	}
+	sell := structs.Service[string, bool]{Name: "sell", Timeout: 1}
+	return structs.Rules[till]{
+		Def:  game.Def{Name: "till", Version: 1, Services: []string{sell.Name}},
+		Join: func(_ *till, t *structs.Tick, p game.Player) { sell.Call(t, p.ID) },
+	}.Game()
 }
 
 func openShop(t *testing.T) *shop {
-	s, def := new(shop), visitsGame()
+	s, def := &shop{sold: make(chan error, 1)}, visitsGame()
 	def.Grants = []game.GrantKind{{Name: "gold"}}
-	cfg := withClub(t, cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Handler: whoRoutes,
-		OnStart: func(n *cluster.Node) { s.Node = n }})
+	sell := func(ctx context.Context, c cluster.Call, buyer string) (bool, error) {
+		s.down.Store(true)
+		time.AfterFunc(time.Minute, func() { s.down.Store(false) })
+		s.sold <- s.give(ctx, buyer, c.Key)
+		return true, nil
+	}
+	cfg := withClub(t, cluster.Config{Games: []game.Def{def, tillGame()}, Data: t.TempDir(), Handler: whoRoutes,
+		Services: []cluster.Service{cluster.Serve(structs.Service[string, bool]{Name: "sell"}, sell)},
+		OnStart:  func(n *cluster.Node) { s.Node = n }})
 	nodetest.Env(&cfg).Store = func(ctx context.Context, query func(context.Context) error) error {
 		if s.down.Load() {
 			return errors.New("the database is down")
@@ -89,5 +110,15 @@ func TestGiveOutlastsAnOutage(t *testing.T) {
 		s.down.Store(true)
 		time.AfterFunc(time.Minute, func() { s.down.Store(false) })
 		check(t, s.AddPoints(ctx, "laps", guest, 1, "2"))
+	})
+}
+
+func TestGiveOutlastsTheTimeoutOfItsService(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		s := openShop(t)
+		ada := s.player("Ada")
+		signIn(t, ada, "ada")
+		connect(t)(ada.Quickplay(t.Context(), "till"))
+		check(t, <-s.sold)
 	})
 }

@@ -32,7 +32,8 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 // deleted, too many grants wait for them, or no game accepts the kind. It also wraps admin.ErrKeyReused if the key has
 // been used for another grant.
 //
-// A player is known once they have entered a match or signed in, or [Node.Who] has returned them.
+// A player is known once they have entered a match or signed in, [Node.Who] has returned them, or after
+// [Node.Introduce].
 func (n *Node) Give(ctx context.Context, g game.Grant, key string) error {
 	if n.progress == nil {
 		return errNoStore

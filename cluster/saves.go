@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,7 +53,8 @@ func (n *Node) readSave(ctx context.Context, player, name string) (data []byte, 
 // side effects. If the player is joining a match, UpdateSave waits for up to 5 seconds.
 //
 // UpdateSave returns the error from change, a [*SaveHeldError], an error for a save that is too large, or any error of
-// [Node.ReadSave]. If the store fails or ctx is done during the write, the save may still have changed.
+// [Node.ReadSave]. If the store fails or ctx is done during the write, the save may still have changed. It returns
+// [ErrNoSave] for a player who is deleted, or not known as [Node.Give] requires.
 func (n *Node) UpdateSave(ctx context.Context, player, name string, change func(save []byte) ([]byte, error)) error {
 	return n.updateSave(ctx, player, name, func(save []byte, _ int) ([]byte, error) { return change(save) })
 }
@@ -61,6 +63,9 @@ func (n *Node) updateSave(ctx context.Context, player, name string, change saves
 	limit, err := n.saveLimit(player, name)
 	if err != nil {
 		return err
+	}
+	if known, err := n.progress.Saves.Knows(ctx, player); !known {
+		return cmp.Or(err, ErrNoSave)
 	}
 	holder, err := n.progress.Saves.UpdateSave(ctx, player, name, func(save []byte, writer int) ([]byte, error) {
 		stored := len(save)
@@ -76,13 +81,31 @@ func (n *Node) updateSave(ctx context.Context, player, name string, change saves
 	return err
 }
 
+// Introduce makes a player known before their first match, so that [Node.Give] and [Node.UpdateSave] accept them. It is
+// for the ids of your own backend, as in an import of saves. A deleted player stays deleted. It returns an error if the
+// server has no store, the id is invalid, or the store is unreachable.
+func (n *Node) Introduce(ctx context.Context, player string) error {
+	if err := n.checkPlayer(player); err != nil {
+		return err
+	}
+	db := n.progress.DB
+	return db.Write(ctx, func(ctx context.Context) error { return db.Store.Introduce(ctx, player) })
+}
+
+func (n *Node) checkPlayer(id string) error {
+	if n.progress == nil {
+		return errors.New("saves require a store: see --store")
+	}
+	if !token.ValidID(id) {
+		return fmt.Errorf("invalid player id %.64q", id)
+	}
+	return nil
+}
+
 // saveLimit checks the arguments of a call for a save, and returns its maximum size in bytes.
 func (n *Node) saveLimit(player, name string) (int, error) {
-	if n.progress == nil {
-		return 0, errors.New("saves require a store: see --store")
-	}
-	if !token.ValidID(player) {
-		return 0, fmt.Errorf("invalid player id %.64q", player)
+	if err := n.checkPlayer(player); err != nil {
+		return 0, err
 	}
 	return n.progress.Saves.SaveLimit(name)
 }

@@ -92,6 +92,18 @@ func TestGiveAcceptsIdentifiedPlayers(t *testing.T) {
 				t.Errorf("a grant for %s: %v", id, err)
 			}
 		}
+		check(t, s.Introduce(ctx, "imported"))
+		check(t, s.Introduce(ctx, guest))
+		fill := func([]byte) ([]byte, error) { return []byte("1"), nil }
+		check(t, s.UpdateSave(ctx, "imported", "visits", fill))
+		for _, id := range []string{guest, "mistyped"} {
+			if err := s.UpdateSave(ctx, id, "visits", fill); !errors.Is(err, cluster.ErrNoSave) {
+				t.Errorf("a save for %s: %v", id, err)
+			}
+			if err := s.give(ctx, id, id); !errors.Is(err, game.ErrCallRefused) {
+				t.Errorf("a grant for %s after the attempt to change their save: %v", id, err)
+			}
+		}
 	})
 }
 

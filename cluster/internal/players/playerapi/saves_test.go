@@ -114,6 +114,7 @@ func TestLargeSaves(t *testing.T) {
 		ada, save := n.player("Ada"), strings.Repeat("x", game.MaxLargeSave-2)
 		p, err := ada.Profile(ctx)
 		check(t, err)
+		check(t, own.Introduce(ctx, p.Player))
 		check(t, own.UpdateSave(ctx, p.Player, "visits", func([]byte) ([]byte, error) { return []byte(save), nil }))
 		match := play(ada.Quickplay(ctx, "")).Match
 		awaitSave(t, ada, save+"+")

@@ -86,6 +86,16 @@ func (s *Store) Introduce(ctx context.Context, player string) error {
 	return err
 }
 
+// Knows reports whether one of a player's ids is known, and has not been deleted.
+func (s *Store) Knows(ctx context.Context, ids ...string) (known bool, err error) {
+	err = s.view(ctx, func(c *conn) {
+		known = slices.ContainsFunc(ids, func(id string) bool {
+			return c.row(`SELECT 1 FROM overtime_players WHERE id = $1`, []any{id}, new(int)) && !c.isGone(id)
+		})
+	})
+	return known, err
+}
+
 // SetName stores a player's name.
 func (s *Store) SetName(ctx context.Context, player, name string) error {
 	return s.update(ctx, func(c *conn) { c.lock(map[string]string{player: name}) })

@@ -136,6 +136,7 @@ func TestUpdateSaveRunsAgainAfterAnotherChange(t *testing.T) {
 			}));
 		} });`), t.TempDir())
 	fetch(t.Context(), "POST", node.URL(), "").want(t, 409, "no-save")
+	succeed(t, node.Introduce(t.Context(), "ada"))
 	succeed(t, node.UpdateSave(t.Context(), "ada", "hero", func([]byte) ([]byte, error) { return []byte(`{}`), nil }))
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -198,6 +199,7 @@ func TestTheNodeCarriesClassesAndUnions(t *testing.T) {
 	store := func(save string) {
 		succeed(t, node.UpdateSave(ctx, place.Player, "g", func([]byte) ([]byte, error) { return []byte(save), nil }))
 	}
+	succeed(t, node.Introduce(ctx, place.Player))
 	store(`{"gold":-1}`)
 	_, err = ada.Quickplay(ctx, "g")
 	wantStatus(t, err, http.StatusForbidden, "pay your debts")

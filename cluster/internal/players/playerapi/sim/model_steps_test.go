@@ -388,6 +388,7 @@ func (r *playersRun) save(d *playersTab, _ int) bool {
 func (r *playersRun) updateSave(d *playersTab, n int) bool {
 	r.saves++
 	p, nodes, save, seen := d.anyID(n).owner(), r.Alive(), fmt.Sprint("bought", r.saves, r.padding), ""
+	r.want("Introduce", nodes[0].Introduce(r.ctx, r.ids[d.anyID(n)]), nil)
 	err := nodes[n%len(nodes)].UpdateSave(r.ctx, r.ids[d.anyID(n)], "puppet", func(old []byte) ([]byte, error) {
 		seen = string(old)
 		return []byte(save), nil
@@ -396,6 +397,9 @@ func (r *playersRun) updateSave(d *playersTab, n int) bool {
 		r.want("the player has a seat in "+held.Match, slices.ContainsFunc(r.model.seats(), func(s *modelSeat) bool {
 			return !s.left && s.player.person() == p.person() && r.places[s.match].Match == held.Match
 		}), true)
+		return true
+	}
+	if errors.Is(err, cluster.ErrNoSave) && p.deleted && !p.seated && p.save == "" {
 		return true
 	}
 	r.want("UpdateSave", err, nil)

@@ -21,6 +21,7 @@ type modelPlayer struct {
 	account *modelPlayer // that the guest has signed in to
 	merged  bool         // the account has taken over the guest's progress, for good
 	banned  bool
+	deleted bool // at some time
 	named   bool // the store has the account's name
 
 	// These are for a cluster in which a player has one id.
@@ -272,6 +273,7 @@ func (m *playersModel) delete(p *modelPlayer) {
 		if p.has(q) {
 			q.modelProgress, q.named = modelProgress{}, false
 			q.knownAs, q.seated = nil, false
+			q.deleted = true
 		}
 	}
 	for _, s := range m.seats() {

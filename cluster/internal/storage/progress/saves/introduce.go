@@ -32,6 +32,19 @@ func (s *Service) AwaitIntroduction(ctx context.Context, player string) error {
 	return s.applyGuest(ctx, database.Timeout, player)
 }
 
+// Knows is store.Store.Knows, and includes what the spool has. Its errors are those of a query.
+func (s *Service) Knows(ctx context.Context, player string) (known bool, err error) {
+	if err := s.AwaitIntroduction(ctx, player); err != nil {
+		return false, err
+	}
+	owner := s.Owner(ctx, player)
+	err = s.db.Read(ctx, func(ctx context.Context) (err error) {
+		known, err = s.db.Store.Knows(ctx, player, owner)
+		return err
+	})
+	return known && err == nil, err
+}
+
 func (s *Service) applyGuest(ctx context.Context, timeout time.Duration, player string) error {
 	return s.db.WriteWithin(ctx, timeout, func(ctx context.Context) error {
 		if err := s.db.Store.Introduce(ctx, player); err != nil {

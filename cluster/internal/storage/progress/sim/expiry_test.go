@@ -28,8 +28,7 @@ func TestSimUnusedGuestsExpire(t *testing.T) {
 		defer func() { expiry = 0; hooked.Clear() }()
 		ctx, all := context.Background(), []string{unused, playing, buyer, backend}
 		for _, id := range all {
-			fill := func([]byte) ([]byte, error) { return []byte(`{"Tokens":[-1]}`), nil }
-			if err := w.node().UpdateSave(ctx, id, "fair", fill); err != nil {
+			if err := importSave(ctx, w.node(), id, "fair", `{"Tokens":[-1]}`); err != nil {
 				w.T.Fatal(err)
 			}
 		}

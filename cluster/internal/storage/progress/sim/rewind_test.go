@@ -263,8 +263,7 @@ func TestSimRunningWorldsTakeTheirRowsAgain(t *testing.T) {
 func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
 	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
 		ctx, n := context.Background(), w.Alive()[0]
-		if err := n.UpdateSave(ctx, "ga", "realm",
-			func([]byte) ([]byte, error) { return []byte(`{"Gold":9}`), nil }); err != nil {
+		if err := importSave(ctx, n.Node, "ga", "realm", `{"Gold":9}`); err != nil {
 			w.T.Fatal(err)
 		}
 		w.GoBack("realm", nil, func() {

@@ -107,15 +107,22 @@ func TestSimSeatedPlayersKeepLaterMembers(t *testing.T) {
 	})
 }
 
+// importSave gives a save to a player who has not played yet.
+func importSave(ctx context.Context, n *cluster.Node, player, name, save string) error {
+	if err := n.Introduce(ctx, player); err != nil {
+		return err
+	}
+	return n.UpdateSave(ctx, player, name, func([]byte) ([]byte, error) { return []byte(save), nil })
+}
+
 func TestSimStoredSavesKeepLaterMembers(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := sim.OpenRealm(true, false)
 		w.Games = petGames(1, 2) // only the other game has a new version
 		n := w.Boot("")
 		for _, id := range []string{"ga", "gb"} {
-			if err := n.UpdateSave(context.Background(), id, "realm", func([]byte) ([]byte, error) {
-				return json.Marshal(petHero{Pet: "cat"})
-			}); err != nil {
+			save, _ := json.Marshal(petHero{Pet: "cat"})
+			if err := importSave(context.Background(), n.Node, id, "realm", string(save)); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -159,6 +159,8 @@ func (c *Config) Validate() error {
 		return errors.New("--settings does not work with --matchmake or --arrivals, whose matches the server creates")
 	case c.Arrivals != 0:
 		return c.validateArrivals()
+	case c.MatchName != "":
+		return errors.New("--match-name needs --arrivals")
 	}
 	switch seats := c.Games[c.Game].SeatLimit(); {
 	case c.Matches < 1 || c.Matches > maxMatches:

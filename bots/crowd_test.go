@@ -54,3 +54,47 @@ func TestCrowdWithUnknownQueue(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestCrowdEntersAMatchByItsName(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds: make test-long")
+	}
+	def, asked := arena.Game(), make(chan string, 1)
+	def.Named = func(name string) ([]byte, error) {
+		select {
+		case asked <- name:
+		default:
+		}
+		return nil, nil
+	}
+	n, err := cluster.Start(cluster.Config{
+		Games: []game.Def{def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := &stopper{Node: n}
+	defer server.stop()
+	cfg, end := config(server), make(chan struct{})
+	cfg.MatchName = "town"
+	if _, err := bots.Run(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "needs --arrivals") {
+		t.Errorf("without arrivals: %v", err)
+	}
+	cfg.Arrivals, cfg.Stay = 10, 200*time.Millisecond
+	cfg.End = end
+	cfg.Progress = writer(func(line []byte) {
+		var seconds, served int
+		_, _ = fmt.Sscanf(string(line), "%d s: %d served", &seconds, &served) // other lines leave 0
+		if served > 0 && end != nil {
+			close(end)
+			end = nil
+		}
+	})
+	rep, err := bots.Run(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a := rep.Arrivals; a.Served == 0 || len(a.Refused) > 0 || len(asked) == 0 || <-asked != "town" {
+		t.Errorf("%+v", a)
+	}
+}

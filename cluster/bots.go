@@ -92,7 +92,7 @@ func (n *Node) startBots() {
 		return
 	}
 	n.peers.Go(n.watchLine)
-	if n.cfg.Games[0].Bots == nil {
+	if first := n.cfg.Games[0]; first.Bots == nil && !first.Worlds { // players would enter an unnamed copy of a world
 		n.peers.Go(func() { n.seatBots.Keep(botSite{n}) })
 	}
 }

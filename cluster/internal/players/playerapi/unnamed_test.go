@@ -15,7 +15,9 @@ func TestPlayersOpenNoUnnamedCopyOfAWorld(t *testing.T) {
 	simtest.Loopback(t, func(t *testing.T) {
 		def := visitsGame()
 		def.Worlds, def.Named = true, func(string) ([]byte, error) { return nil, nil }
-		n, ctx := start(t, cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Durable: true}), t.Context()
+		cfg := cluster.Config{Games: []game.Def{def}, Data: t.TempDir(), Durable: true, Bots: 2}
+		n, ctx := start(t, cfg), t.Context()
+		time.Sleep(5 * time.Second) // in which the bots of another game would get a match
 		ada, fails := n.player("Ada"), func(_ any, err error) error { return err }
 		wantProblem(t, fails(ada.Quickplay(ctx, "")), "invalid", "enter one by its name")
 		wantProblem(t, fails(ada.CreateRoom(ctx, client.RoomOptions{})), "invalid", "enter one by its name")

@@ -365,7 +365,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
       this.post({ type, value: exact, confirmed: Promise.resolve(exact) });
     } else if (this.replay) return; // the replies to the recorded player's commands
     else if (pending !== undefined) this.calls.defer(pending);
-    else if (id === '') console.warn(`overtime: a command was refused: ${error}`);
+    else if (id === '') console.warn(`overtime: an error from the match: ${error}`); // of a send, a save or a result
     else if (id !== undefined) {
       const read: ReplyReader = (command) => exactValue(m.data, layout?.replyBigints.get(command), value);
       this.calls.settle(id, read, error, dropped);

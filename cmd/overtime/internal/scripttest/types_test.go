@@ -82,3 +82,10 @@ func TestLostWritesToCollections(t *testing.T) {
 		});`)
 	f.expect(ErrFailed, "Tree is lost", "FAIL game.ts\n", "ok   game.test.ts\n", "pass 1")
 }
+
+func TestSubclassesAndReferences(t *testing.T) {
+	skipIfShort(t)
+	f := newFolder(t)
+	f.copy("zone", "game.ts", "game.test.ts")
+	f.expect(nil, "ok   game.ts\n", "ok   game.test.ts\n", "pass 3")
+}

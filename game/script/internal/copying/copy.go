@@ -209,6 +209,10 @@ func (t *Type) Normalize(p Pointer) {
 // engine unchanged still counts as missing. It does not look into lists and maps.
 func (t *Type) KeepZeros(p, was Pointer) {
 	switch t.Kind {
+	case String:
+		if t.JSON && *(*string)(was) == "" && *(*string)(p) == "null" {
+			*(*string)(p) = ""
+		}
 	case Enum:
 		if *(*string)(was) == "" && *(*string)(p) == t.Values[0] {
 			*(*string)(p) = ""
@@ -245,6 +249,10 @@ func (t *Type) Check(p Pointer) error {
 	case Scalar:
 		if v := t.Value(p); v.CanInt() && (v.Int() > maxSafeInteger || v.Int() < -maxSafeInteger) {
 			return fmt.Errorf("%d is too large", v.Int())
+		}
+	case String:
+		if t.JSON {
+			return checkJSON(*(*string)(p))
 		}
 	case Enum:
 		if s := *(*string)(p); s != "" && !slices.Contains(t.Values, s) {

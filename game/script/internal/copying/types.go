@@ -49,6 +49,7 @@ type Type struct {
 	Fields    []Field
 	Values    []string
 	Marked    bool // see Writer.Visit
+	JSON      bool // a String has the text of a JSON value, or is empty for null
 
 	size  uintptr
 	least int     // bytes of the shortest copy

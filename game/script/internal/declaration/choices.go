@@ -11,8 +11,8 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 )
 
-// chooser returns what gives the enums in a random value of a type their declared values, or nil if it has none. To
-// package structs they are any strings, with which no handler would run.
+// chooser returns what gives the enums in a random value of a type their declared values, and likewise each json, or
+// nil if it has none. To package structs they are any strings, with which no handler would run.
 func chooser(t *copying.Type) dynamic.Chooser {
 	if !hasEnum(t) {
 		return nil
@@ -21,7 +21,7 @@ func chooser(t *copying.Type) dynamic.Chooser {
 }
 
 func hasEnum(t *copying.Type) bool {
-	return t != nil && (t.Kind == copying.Enum || hasEnum(t.Key) || hasEnum(t.Elem) ||
+	return t != nil && (t.Kind == copying.Enum || t.JSON || hasEnum(t.Key) || hasEnum(t.Elem) ||
 		slices.ContainsFunc(t.Fields, func(f copying.Field) bool { return hasEnum(f.Type) }))
 }
 
@@ -37,10 +37,16 @@ func chooseIn(t *copying.Type, text []byte, r *game.Rand) []byte {
 	return text
 }
 
+var jsonSamples = []string{`null`, `true`, `-1.5`, `"text"`, `[]`, `[1,"a"]`, `{}`, `{"a":{"b":1}}`}
+
 func choose(t *copying.Type, v any, r *game.Rand) any {
 	list, _ := v.([]any)
 	object, _ := v.(map[string]any)
 	switch t.Kind {
+	case copying.String:
+		if t.JSON {
+			return jsonSamples[r.IntN(len(jsonSamples))]
+		}
 	case copying.Enum:
 		return t.Values[r.IntN(len(t.Values))]
 	case copying.Optional, copying.Boxed:

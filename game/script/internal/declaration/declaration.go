@@ -188,6 +188,8 @@ func (g *Game) makeType(t typeDocument) (*copying.Type, error) {
 	switch t.Kind {
 	case "string", "enum":
 		return copying.StringOf(t.Values...), nil
+	case "json":
+		return copying.JSONText(), nil
 	case "list":
 		return copying.ListOf(g.Types[t.Elem]), nil
 	case "array":

@@ -1,6 +1,7 @@
 // The other half of copying/fields.go. A predicted tick gets each field of the state when it first uses it, and returns
 // only those. So it does not pay for the rest of what the player sees.
 
+import type { Referent, Slot } from '../game/referent.ts';
 import type { Game } from '../game/rules.ts';
 import type { Shape } from '../game/types.ts';
 import { type Reader, Writer } from '../runtime/buffer.ts';
@@ -17,6 +18,8 @@ interface Field {
   readonly codec: Codec;
   /** It comes with every request. A collection does, since that is only a handle. */
   readonly eager: boolean;
+  /** If it is a reference. Its value is then a slot. */
+  readonly referent: Referent | undefined;
   /** Whether the present session has used it. */
   used: boolean;
   value: unknown;
@@ -42,11 +45,13 @@ export class LazyProgram extends Program {
     const isState = (value: object): boolean => value === this.state; // and not an object that is derived from it
     this.fields = fields!.map(([key, type], i) => {
       const [codec, eager] = [this.codecOf(type), hasCollection(type.shape)];
-      const f: Field = { key, name: `${name}.${key}`, codec, eager, used: false, value: undefined };
+      const { referent } = type.shape;
+      const f: Field = { key, name: `${name}.${key}`, codec, eager, referent, used: false, value: undefined };
       const use = (value: unknown): unknown => ((f.used = true), (f.value = value));
-      const get = (): unknown => (f.used ? f.value : use(codec.read(fetch(i))));
+      const stored = (): unknown => (f.used ? f.value : use(codec.read(fetch(i))));
+      const get = referent ? () => referent.read(stored() as Slot) : stored;
       function set(this: object, value: unknown): void {
-        if (isState(this)) use(value);
+        if (isState(this)) use(referent ? referent.slotFor(key, value) : value);
         else Object.defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
       }
       this.properties.push([key, { get, set, enumerable: true, configurable: true }]);
@@ -67,18 +72,22 @@ export class LazyProgram extends Program {
   }
 
   override inRange(): boolean {
-    return this.fields.every(({ used, codec, value }) => !used || codec.inRange(value));
+    return this.fields.every(({ used, referent, codec, value }) => !used || referent || codec.inRange(value));
   }
 
   override writeState(to: Writer): void {
+    this.within(this.state, undefined, () => this.writeFields(to));
+  }
+
+  private writeFields(to: Writer): void {
     const { changes, fields, properties, state } = this;
     changes.at = 0;
     try {
       for (let i = 0; i < fields.length; i++) {
-        const { key, eager, used, codec, name } = fields[i]!;
+        const { key, eager, used, referent, codec, name } = fields[i]!;
         // An unused field has changed only if it was deleted or redefined.
         if (!used && Object.getOwnPropertyDescriptor(state, key)?.get === properties[i]![1].get) continue;
-        const value = state[key];
+        const value = referent ? referent.key(fields[i]!.value as Slot) : state[key];
         if (eager) {
           codec.write(to, value, name);
           continue;

@@ -7,10 +7,12 @@
  */
 export * from './clock.ts';
 export * from './collection.ts';
+export * from './current.ts';
 export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
 export * from './methods.ts';
+export * from './reference.ts';
 export * from './rules.ts';
 export * from './text.ts';
 export * from './tick.ts';

@@ -1,5 +1,6 @@
 import type { Grant } from './grants.ts';
 import type { Command, Handler, InputHandler, Refusal, Service } from './handlers.ts';
+import { within } from './scope.ts';
 import type { Bot, Player, Rand, Tick } from './tick.ts';
 import type { Topic, TopicKey } from './topics.ts';
 import type { Origin, Transfer } from './transfers.ts';
@@ -225,6 +226,8 @@ export interface Game<S, C = Commands<S>, I = object> {
   readonly rules: Rules<S, C, I>;
   /** For the server: where it is declared. */
   readonly site: Error;
+  /** Gives `current` and references their state. @internal */
+  readonly within?: typeof within;
 }
 
 /** Declares a game. Each match has one value of the type `state`. */
@@ -233,5 +236,5 @@ export function rules<S, C = Commands<S>, I = object>(
   declared: Rules<NoInfer<S>, C, I>,
 ): Game<S, C, I> {
   if (shapeOf(state, 'the state').kind !== 'struct') throw new TypeError('the state must be a struct');
-  return { state, rules: declared, site: new Error() };
+  return { state, rules: declared, site: new Error(), within };
 }

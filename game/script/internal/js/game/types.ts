@@ -1,4 +1,5 @@
-import { factory, fill, structShape, tagMethods, type Undeclared } from './values.ts';
+import type { Referent } from './referent.ts';
+import { extension, factory, fill, structShape, tagMethods, type Undeclared } from './values.ts';
 
 /** What the server knows of a type. Games have no use for it. */
 export interface Shape {
@@ -16,6 +17,8 @@ export interface Shape {
   readonly class?: Function | undefined;
   /** Of the type on which `extend` was called. Its fields are the first of this struct. @internal */
   readonly base?: Shape | undefined;
+  /** Of a `ref`. @internal */
+  readonly referent?: Referent;
   /** Returns a new value. @internal */
   make(fields?: object): unknown;
   /** Of a struct. It sets who is told for all structs of the game. @internal */
@@ -105,9 +108,13 @@ const type = <T>(shape: Omit<Shape, 'make'>, make: () => T): Factory<T> => facto
 /** Returns the shape of what the author has passed as a type. */
 export function shapeOf(declared: unknown, where: string): Shape {
   const shape = (declared as Partial<AnyType> | undefined)?.shape;
+  if (typeof declared === 'function' && shape?.referent) {
+    throw new TypeError(`${where} cannot be a ref, which is a field of a struct, and may be null already; ` +
+      "for several, use a list of struct('Link', { to: ref(...) }), or a set of keys");
+  }
   if (typeof declared === 'function' && shape) return shape;
   if (typeof declared === 'function') {
-    throw new TypeError(`${where} is a function, not a type; a recursive type needs Go, so refer to elements by id`);
+    throw new TypeError(`${where} is a function, not a type; a recursive type needs Go, so refer to elements with ref`);
   }
   throw new TypeError(`${where} is ${String(declared)}, not a type such as int32; declare types before their use`);
 }
@@ -139,6 +146,13 @@ export const bool: Factory<boolean> = type<boolean>({ kind: 'bool', name: 'bool'
 /** Any text. Half of a surrogate pair becomes U+FFFD. */
 export const string: Factory<string> = type<string>({ kind: 'string', name: 'string' }, () => '');
 
+/**
+ * Any value that JSON can hold, up to 64 levels deep. It begins as `null`. To the server and to clients, it is a string
+ * with its text.
+ */
+// oxlint-disable-next-line no-explicit-any -- as the result of JSON.parse
+export const json: Factory<any> = type({ kind: 'json', name: 'json' }, () => null);
+
 /** One of some strings, as in `oneOf('lobby', 'play')`. It begins as the first. */
 export function oneOf<const V extends readonly [string, ...string[]]>(...values: V): Factory<V[number]> {
   const misplaced = values.some((value, i) => typeof value !== 'string' || (value === '' && i > 0));
@@ -162,12 +176,21 @@ export function array<T>(of: Type<T>, length: number): Factory<T[]> {
   return type({ kind: 'array', name: 'array', elem, length }, () => Array.from({ length }, () => elem.make() as T));
 }
 
+const isKey = ({ kind }: Shape): boolean => /^(u?int\d+|string|enum)$/.test(kind);
+
 /** A `Map` with integers or strings as keys. Each tick gets it in the order of its keys. Lists are faster. */
 export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>): Factory<Map<K, V>> {
   const key = shapeOf(keys, 'the key of a map');
-  if (!/^(u?int\d+|string|enum)$/.test(key.kind)) throw new TypeError('the keys of a map are integers or strings');
+  if (!isKey(key)) throw new TypeError('the keys of a map are integers or strings');
   const elem = shapeOf(values, 'the value of a map');
   return type<Map<K, V>>({ kind: 'map', name: 'map', key, elem }, () => new Map());
+}
+
+/** A `Set` of integers or strings. Each tick gets it in sorted order, and clients get an array. */
+export function set<V extends number | string>(of: Type<V>): Factory<Set<V>> {
+  const elem = shapeOf(of, 'the element of a set');
+  if (!isKey(elem)) throw new TypeError('the elements of a set are integers or strings; for objects, use their ids');
+  return type<Set<V>>({ kind: 'set', name: 'set', elem }, () => new Set());
 }
 
 /** A value or `null`. */
@@ -196,7 +219,7 @@ function entriesOf(name: string, fields: Record<string, AnyType>, call: string):
     throw new TypeError(`a struct has a name first, and then its fields, as in ${call}('Player', { ... })`);
   }
   const entries = Object.entries(fields);
-  for (const [key, field] of entries) shapeOf(field, `${name}.${key}`);
+  for (const [key, field] of entries) if (!field?.shape?.referent) shapeOf(field, `${name}.${key}`);
   return entries;
 }
 
@@ -227,7 +250,7 @@ function extend(this: AnyType & (new () => object), name: string, more: Record<s
   if (twice) throw new TypeError(`${name}.${twice[0]} is a field of ${base.name} already; declare it only there`);
   const fields = [...base.fields!, ...added];
   if (!base.class) return structType(name, fields, base);
-  const subclass = Object.defineProperty(class extends this {}, 'name', { value: name });
+  const subclass = Object.defineProperties(class extends this {}, { name: { value: name }, [extension]: {} });
   return withShapes(subclass, structShape(name, fields, subclass, base));
 }
 

@@ -1,5 +1,6 @@
 // Makes and copies the values of declared types. Games do not import this module.
 
+import { toText } from './json.ts';
 import type { AnyType, Factory, Shape } from './types.ts';
 
 type Members = Record<string, unknown>;
@@ -24,6 +25,9 @@ export function factory<T>(shape: Shape, tags: Record<string, string> = {}): Fac
   return Object.assign((fields?: object) => shape.make(fields), { shape, tags }, tagMethods) as unknown as Factory<T>;
 }
 
+/** Marks the class that `extend` returns, which stands between two of the author's. @internal */
+export const extension = Symbol.for('overtime.extension');
+
 /** Is told that a new value was given a field that it does not have. A class refuses that. @internal */
 export type Undeclared = (problem: string, ofClass: boolean) => void;
 
@@ -43,7 +47,10 @@ export function fill(name: string, value: object, fields: FieldList, given: obje
   for (const [key, type] of fields) {
     const isGiven = given && Object.hasOwn(given, key);
     if (isGiven) unused--;
-    (value as Members)[key] = (isGiven ? (given as Members)[key] : undefined) ?? type.shape.make();
+    const member = isGiven ? (given as Members)[key] : undefined;
+    const { shape } = type;
+    if (shape.referent) shape.referent.field(key).defineNew(value, member);
+    else (value as Members)[key] = member ?? shape.make();
   }
   if (unused > 0 && Object.getPrototypeOf(given) === Object.prototype) { // an instance of another class keeps its own
     const key = Object.keys(given!).find((k) => !Object.hasOwn(value, k) && (given as Members)[k] !== undefined);
@@ -76,10 +83,14 @@ export function checkInstance({ name, fields, class: of }: Shape, value: object)
   }
 }
 
+/** Reports whether a field's `show` has a word. @internal */
+export const isShownAs = ({ tags }: AnyType, word: string): boolean =>
+  (tags['show'] ?? '').split(',').some((each) => each.trim() === word);
+
 /** Returns the field of a collection's elements that must equal their key. Clients then see a list. @internal */
 export function idField(key: Shape, { fields }: Shape): string | undefined {
-  const isID = (tag = ''): boolean => tag.split(',').some((word) => ['id', 'player'].includes(word.trim()));
-  return fields?.find(([, f]) => f.shape.kind === key.kind && key.kind !== 'string' && isID(f.tags['show']))?.[0];
+  const isID = (field: AnyType): boolean => isShownAs(field, 'id') || isShownAs(field, 'player');
+  return fields?.find(([, f]) => f.shape.kind === key.kind && key.kind !== 'string' && isID(f))?.[0];
 }
 
 /** Returns a deep copy. What does not fit its type stays, and is refused when the state is copied. @internal */
@@ -103,6 +114,10 @@ export function copyOf(shape: Shape, value: unknown): unknown {
       return copyOf(shape.elem!, value);
     case 'map':
       return value instanceof Map ? new Map(Array.from(value, ([key, v]) => [key, copyOf(shape.elem!, v)])) : value;
+    case 'set':
+      return value instanceof Set ? new Set(value) : value;
+    case 'json':
+      return JSON.parse(toText(value, "a collection's data"));
     case 'collection':
       return (value as { clone?(): unknown }).clone?.() ?? value;
     default:

@@ -4,6 +4,7 @@ import { writeSync } from 'node:fs';
 import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { format } from 'node:util';
+import { extension } from '../game/values.ts';
 import { allowed, forbidden, type GameHost, replace, replacements, type Wrapped } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 
@@ -124,6 +125,7 @@ export async function loadGuarded(run: Wrapped, own: string): Promise<Loaded> {
   const known = new Map<unknown, boolean>();
   const isOwn = (value: unknown): boolean => {
     if (typeof value !== 'function') return false;
+    if (Object.hasOwn(value, extension)) return true;
     if (!known.has(value)) known.set(value, own.includes(Function.prototype.toString.call(value)));
     return known.get(value)!;
   };

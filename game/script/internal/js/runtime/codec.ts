@@ -1,7 +1,10 @@
 // The other half of package copying. It compiles functions to read, write and check each type, so that the engine sees
 // objects of one layout at each place.
 
-import type { Shape } from '../game/types.ts';
+import { isBefore, type Key } from '../game/changes.ts';
+import { fromText, toText } from '../game/json.ts';
+import type { RefField } from '../game/referent.ts';
+import type { AnyType, Shape } from '../game/types.ts';
 import { checkInstance } from '../game/values.ts';
 import type { Reader, Writer } from './buffer.ts';
 import { CollectionCodec, type Runs } from './collection.ts';
@@ -96,6 +99,12 @@ function titleOf(shape: Shape): string {
   return shape.length ? `an array of ${shape.length}` : `its type ${shape.name}`;
 }
 
+/** Sorts the different elements of a set, which mostly are in order already. */
+function sorted(keys: Key[]): Key[] {
+  const inOrder = keys.every((key, i) => i === 0 || isBefore(keys[i - 1]!, key));
+  return inOrder ? keys : keys.sort((a, b) => Number(isBefore(b, a)) - Number(isBefore(a, b)));
+}
+
 /** Has the bodies of two functions of a type: `(r)` returns a value, and `(w, v, name)` writes one. */
 type Bodies = [read: string, write: string];
 
@@ -109,15 +118,23 @@ interface Part {
 }
 
 class Compiler {
-  /** The structs whose values are instances. The code knows them by their indexes. */
+  /** The structs whose values are instances, or have references. The code knows them by their indexes. */
   readonly classes: Shape[] = [];
   /** Likewise. */
   readonly collections: Shape[] = [];
+  /** Likewise. */
+  readonly references: RefField[] = [];
 
   constructor(
     private readonly indexOf: (shape: Shape) => number,
     private readonly marked: ReadonlySet<Shape>,
+    private readonly storedShape: (field: AnyType) => Shape,
   ) {}
+
+  /** Returns an expression for the RefField of a field, if that is a reference. */
+  private reference(key: string, { shape }: AnyType): string | undefined {
+    return shape.referent && `references[${this.references.push(shape.referent.field(key)) - 1}]`;
+  }
 
   private read = (shape: Shape): string => `read${this.indexOf(shape)}(r)`;
   private write = (shape: Shape, v: string, name: string): string => `write${this.indexOf(shape)}(w, ${v}, ${name});`;
@@ -146,7 +163,7 @@ class Compiler {
     const ofFields = ({ fields = [] }: Shape): string =>
       ['true', ...fields.map(([key, field]) => this.inRange(field.shape, `v[${quote(key)}]`))].join(' && ');
     const element = shape.elem && this.inRange(shape.elem, 'x');
-    if (element === 'true') return 'return true;';
+    if (element === 'true' || shape.kind === 'set') return 'return true;';
     switch (shape.kind) {
       case 'struct':
         return `return ${ofFields(shape)};`;
@@ -180,6 +197,10 @@ class Compiler {
     switch (shape.kind) {
       case 'string':
         return ['return r.string();', `${this.check(shape, "typeof v === 'string'")} w.string(v);`];
+      case 'json':
+        return ['return fromText(r.string());', 'w.string(toText(v, name));'];
+      case 'set':
+        return this.set(shape, shape.elem!);
       case 'enum':
         return this.enum(shape, shape.values!);
       case 'optional':
@@ -225,6 +246,18 @@ class Compiler {
     ];
   }
 
+  private set(shape: Shape, elem: Shape): Bodies {
+    // An element is not converted, or two could become one.
+    const exact = this.check(elem, scalars[elem.kind]?.fits('x') ?? "typeof x === 'string'", 'x', 'element');
+    return [
+      `const list = []; for (let n = r.uint32(); n > 0; n--) list.push(${this.read(elem)});
+      return new Set(sorted(list));`,
+      `${this.check(shape, 'v instanceof Set')} const list = [...v], element = 'an element of ' + name;
+      for (const x of list) ${exact}
+      w.uint32(list.length); for (const x of sorted(list)) ${this.write(elem, 'x', 'element')}`,
+    ];
+  }
+
   private map(shape: Shape, key: Shape, elem: Shape): Bodies {
     // A key is not converted, or two could become one.
     const exact = this.check(key, scalars[key.kind]?.fits('key') ?? 'true', 'key', 'keyName');
@@ -244,11 +277,13 @@ class Compiler {
     const fixed: string[] = [];
     const rest: string[] = [];
     let size = 0;
-    for (const [key, { shape: field }] of fields) {
+    for (const [key, type] of fields) {
+      const field = this.storedShape(type);
       const scalar = scalars[field.kind];
       const name = quote(`${owner}.${key}`);
-      const value = `v[${quote(key)}]`;
-      values.push(scalar ? scalar.read(`${at} + ${size}`) : this.read(field));
+      const reference = this.reference(key, type); // as a scalar, it is an owner, and 0 is nobody
+      const value = reference ? `${reference}.keyIn(v)${scalar ? ' ?? 0' : ''}` : `v[${quote(key)}]`;
+      values.push(scalar ? `${scalar.read(`${at} + ${size}`)}${reference ? ' || null' : ''}` : this.read(field));
       if (scalar) {
         fixed.push(`{ let x = ${value}; ${this.fit(field, scalar, 'x', name)}
           ${scalar.write(`at + ${size}`, 'x')} }`);
@@ -267,8 +302,11 @@ class Compiler {
   /** Returns an expression that makes a struct of its values, and statements that check the struct `v`. */
   private object(shape: Shape, values: string[]): [make: string, check: string] {
     const { fields = [] } = shape;
-    if (!shape.class) return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, ''];
+    if (!shape.class && !fields.some(([, type]) => type.shape.referent)) {
+      return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, ''];
+    }
     const i = this.classes.push(shape) - 1;
+    if (!shape.class) return [`new Class${i}(${values.join(', ')})`, ''];
     return [
       `new Class${i}(${values.join(', ')})`,
       `let n = 0; for (const key in v) n++;
@@ -318,13 +356,16 @@ class Compiler {
       misfit(${quote(`${shape.name}.kind`)}, v.kind, ${quote(titleOf(shape.fields![count]![1].shape))});`,
     ];
   }
-}
 
-/** Returns the code that makes instances of a class without its own constructor. */
-function constructorOf({ fields = [] }: Shape, i: number): string {
-  const assignments = fields.map(([key], n) => `this[${quote(key)}] = v${n};`);
-  return `function Class${i}(${fields.map((_, n) => `v${n}`).join()}) { ${assignments.join(' ')} }
-    const prototype${i} = Class${i}.prototype = classes[${i}].class.prototype;`;
+  /** Returns the code that makes instances of a class without its own constructor. */
+  constructorOf({ fields = [] }: Shape, i: number): string {
+    const assignments = fields.map(([key, type], n) => {
+      const reference = this.reference(key, type);
+      return reference ? `${reference}.define(this, v${n});` : `this[${quote(key)}] = v${n};`;
+    });
+    return `function Class${i}(${fields.map((_, n) => `v${n}`).join()}) { ${assignments.join(' ')} }
+      const prototype${i} = Class${i}.prototype = (classes[${i}].class ?? Object).prototype;`;
+  }
 }
 
 /** The compiled code of all codecs. */
@@ -341,11 +382,12 @@ export function compile(
   shapes: readonly (Shape | undefined)[],
   marked: ReadonlySet<Shape>,
   save: Shape | undefined,
+  storedShape: (field: AnyType) => Shape,
   hooks: Hooks,
   link: typeof evaluate,
 ): Codec[] {
   const indexes = new Map(shapes.map((shape, i) => [shape, i]));
-  const compiler = new Compiler((shape) => indexes.get(shape)!, marked);
+  const compiler = new Compiler((shape) => indexes.get(shape)!, marked, storedShape);
   const functions = shapes.map((shape, i) => {
     const [read, write] = shape ? compiler.bodies(shape) : ['', ''];
     return `function read${i}(r) { ${read} }
@@ -354,9 +396,10 @@ export function compile(
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];
-  const tools = { checkInstance, convert, unclamped, classes: compiler.classes, collections };
+  const { classes, references } = compiler;
+  const tools = { checkInstance, convert, unclamped, sorted, fromText, toText, classes, collections, references };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
-    ${[...compiler.classes.map(constructorOf), ...functions].join('\n')}
+    ${[...classes.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}
     return [${codecs.join()}]; };`)(misfit, hooks)(tools);
   const codecOf = (shape: Shape | undefined): Codec => all[indexes.get(shape)!]!;
   for (const shape of compiler.collections) {

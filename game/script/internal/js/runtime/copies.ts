@@ -53,6 +53,8 @@ function isUnchanged(value: object, noted: unknown[], at: number, end: number): 
     for (let i = 0; i < value.length; i++) if (!Object.is(value[i], noted[at++])) return false;
   } else if (value instanceof Map) {
     for (const [key, member] of value) if (key !== noted[at++] || !Object.is(member, noted[at++])) return false;
+  } else if (value instanceof Set) {
+    for (const member of value) if (member !== noted[at++]) return false;
   } else {
     for (const key in value) if (!Object.is((value as Members)[key], noted[at++])) return false;
   }
@@ -115,13 +117,15 @@ export class Copies implements Watcher {
     const start = noted.push(value, 0);
     if (Array.isArray(value)) for (let i = 0; i < value.length; i++) noted.push(value[i]);
     else if (value instanceof Map) for (const [key, member] of value) noted.push(key, member);
+    else if (value instanceof Set) for (const member of value) noted.push(member);
     else for (const key in value) noted.push((value as Members)[key]);
     const end = noted.length;
     noted[start - 1] = end;
-    if (elem && kind !== 'collection') for (let i = start; i < end; i++) this.note(elem, noted[i]);
+    const member = kind === 'json' ? shape : elem;
+    if (member && kind !== 'collection') for (let i = start; i < end; i++) this.note(member, noted[i]);
     for (let i = 0; i < fields.length; i++) {
       const inner = fields[i]![1].shape;
-      if (inner.elem || inner.fields) this.note(inner, (value as Members)[fields[i]![0]]);
+      if (inner.elem || inner.fields || inner.kind === 'json') this.note(inner, (value as Members)[fields[i]![0]]);
     }
   }
 

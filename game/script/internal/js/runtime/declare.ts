@@ -2,8 +2,10 @@
 
 import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
+import { stringify, withTexts } from '../game/json.ts';
 import type { Overlay, Watcher } from '../game/overlay.ts';
 import type { Game } from '../game/rules.ts';
+import type { Tick } from '../game/tick.ts';
 import type { Topic } from '../game/topics.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
@@ -12,6 +14,7 @@ import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
 import { readRuns } from './collection.ts';
 import { Numbers } from './numbers.ts';
 import { protocol } from './protocol.ts';
+import { problemOf, referencesIn, storedShape } from './references.ts';
 import type { Link } from './tick.ts';
 
 export type Run = (...all: unknown[]) => unknown;
@@ -131,12 +134,14 @@ export class Program {
   private readonly shapes: (Shape | undefined)[] = [undefined];
   private readonly indexes = new Map<Shape, number>();
   private readonly marked = new Set<Shape>();
+  private readonly root: Shape;
 
   constructor(
     readonly game: Game<unknown>,
     link = evaluate,
   ) {
     const { state, rules, site } = game;
+    this.root = state.shape;
     this.handlers = handlersOf(game);
     this.services = distinct('services', [...this.handlers.map((h) => h.service), ...(rules.services ?? [])], site);
     this.transfers = distinct('transfers', [...this.handlers.map((h) => h.transfer), ...(rules.transfers ?? [])], site);
@@ -153,18 +158,44 @@ export class Program {
       ...this.services.flatMap((s) => [s.request, s.reply]),
       ...[...this.transfers, ...this.grants, ...this.topics].map((kind) => kind.type),
     ];
-    for (const type of used) this.add(shapeOf(type, 'a message or another type of the rules'));
+    this.checkReferences(used.map((type) => shapeOf(type, 'a message or another type of the rules')));
+    for (const type of used) this.add(type.shape);
     for (const h of this.handlers) {
       if (h.role === 'sees' || h.role === 'playerSave') this.marked.add(h.argument!.shape);
     }
     const save = this.handlers.find((h) => h.role === 'playerSave')?.argument?.shape;
-    this.codecs = compile(this.shapes, this.marked, save, this.hooks, link);
+    this.codecs = compile(this.shapes, this.marked, save, this.stored, this.hooks, link);
+  }
+
+  /** `used` has a type once for each use. Only the uses that stay within a match may have references. */
+  private checkReferences(used: Shape[]): void {
+    const { state, rules } = this.game;
+    const staying = this.handlers.filter((h) => h.role === 'sees' || h.role === 'timer').map((h) => h.argument!);
+    for (const { shape } of [state, ...(rules.reveal ?? []), ...staying]) used.splice(used.indexOf(shape), 1);
+    for (const shape of used) {
+      const [found] = referencesIn(shape);
+      if (!found) continue;
+      const problem = `${found.name} is a ref, which only the state and timers can have; but ${shape.name} is sent ` +
+        'or saved by itself, so give it the key instead';
+      throw new DeclarationError(problem, found.shape.referent!.site);
+    }
+    for (const found of [state, ...staying].flatMap(({ shape }) => referencesIn(shape))) {
+      const problem = problemOf(found, this.root);
+      if (problem) throw new DeclarationError(problem, found.shape.referent!.site);
+    }
+  }
+
+  private readonly stored = (field: AnyType): Shape => storedShape(field, this.root);
+
+  /** Runs what may use `current` or a reference. */
+  within<T>(state: unknown, tick: Tick | undefined, run: () => T): T {
+    return this.game.within!({ root: this.root, state, tick }, run);
   }
 
   private add(shape: Shape | undefined): void {
     if (!shape || this.indexes.has(shape)) return;
     const fields = [...(shape.fields ?? []), ...(shape.variants?.get('unknown')?.fields ?? [])]; // with its $variant
-    for (const inner of [shape.key, shape.elem, ...fields.map(([, type]) => type.shape)]) this.add(inner);
+    for (const inner of [shape.key, shape.elem, ...fields.map(([, type]) => this.stored(type))]) this.add(inner);
     this.indexes.set(shape, this.shapes.push(shape) - 1);
   }
 
@@ -189,7 +220,12 @@ export class Program {
   }
 
   writeState(to: Writer, state: unknown): void {
-    this.codecOf(this.game.state).write(to, state, 'the state');
+    this.within(state, undefined, () => this.codecOf(this.game.state).write(to, state, 'the state'));
+  }
+
+  /** Returns the JSON of some of the game's settings. */
+  settingsText(settings: unknown): string {
+    return stringify(withTexts(this.game.rules.settings?.details.argument?.shape, settings));
   }
 
   /** Is Codec.inRange for the state. */
@@ -199,7 +235,7 @@ export class Program {
 
   /** Returns the index of a type that the game has declared, or 0. */
   indexOf(type: AnyType | undefined): number {
-    return (type && this.indexes.get(type.shape)) ?? 0;
+    return (type?.shape && this.indexes.get(this.stored(type))) ?? 0;
   }
 
   codecOf(type: AnyType | undefined): Codec {
@@ -225,6 +261,7 @@ export class Program {
       grants: this.grants.map(({ name }) => name),
       types: this.shapes.map((shape) => ({
         ...shape,
+        kind: shape?.kind === 'set' ? 'list' : shape?.kind,
         base: undefined,
         key: inner(shape?.key),
         elem: inner(shape?.elem),

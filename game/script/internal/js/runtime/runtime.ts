@@ -1,6 +1,7 @@
 // Carries out the requests of package logic. It needs neither Node.js nor a browser.
 
 import type { Refusal } from '../game/handlers.ts';
+import { stringify } from '../game/json.ts';
 import type { Score, Viewpoint } from '../game/rules.ts';
 import {
   checkViewpoint, readArrival, readOutcome, readPlayer, readTransferResult, readViewpoint, readVisitor, whole,
@@ -13,7 +14,7 @@ import type { Declared, Program, Run } from './declare.ts';
 import { convert, Numbers } from './numbers.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
-import { type Link, readBot, RunningTick, stringify } from './tick.ts';
+import { type Link, readBot, RunningTick } from './tick.ts';
 import { writeHeard } from './topics.ts';
 
 /** What an engine keeps between the requests of one tick. */
@@ -77,7 +78,7 @@ export class Runtime implements Link {
   private printed = ''; // the last that had no tick
 
   constructor(
-    private readonly programs: readonly Program[],
+    readonly programs: readonly Program[],
     private readonly host: Host,
     private readonly copies?: Copies, // that watches the collections
     private readonly strict = false, // in development and tests; see lose
@@ -234,8 +235,7 @@ export class Runtime implements Link {
         this.player = from.uint32();
         note(session, program.input!);
         const input = program.codecOf(argument).read(from);
-        if (this.copies) this.checked(run, session.state, [session.state, this.tick, this.player, input]);
-        else run(session.state, this.tick, this.player, input);
+        this.run(run, session.state, [session.state, this.tick, this.player, input], true);
         return;
       }
       case Op.Call:
@@ -247,8 +247,13 @@ export class Runtime implements Link {
     }
   }
 
-  private checked(run: Run, state: unknown, all: unknown[]): unknown {
-    return this.copies!.check(state, () => run(...all), this.lose);
+  /** Runs a handler with the arguments `all`. `current` has the state and the tick if those begin with them. */
+  private run(handler: Run, state: unknown, all: unknown[], mayWrite = false): unknown {
+    const { copies, program, tick } = this;
+    const call = (): unknown => handler(...all);
+    if (state === undefined || all[0] !== state) return call();
+    const checked = copies && mayWrite ? () => copies.check(state, call, this.lose) : call;
+    return program.within(state, all[1] === tick ? tick : undefined, checked);
   }
 
   /**
@@ -293,7 +298,7 @@ export class Runtime implements Link {
     rand.ready = false;
     this.host.progress[0] = Progress.Unknown;
     try {
-      const wanted = this.count(bots.run(state)); // it may ask for a collection's elements
+      const wanted = this.count(this.run(bots.run, state, [state])); // it may ask for a collection's elements
       this.effect(Item.Bots, (to) => to.uint32(wanted));
     } catch {
       // The server asks by itself then, and the exception costs no event.
@@ -316,7 +321,7 @@ export class Runtime implements Link {
     const { run } = h;
     if (h.role === 'step') this.beginStep();
     const all = this.argumentsOf(h, state, number, from);
-    const result = this.copies && !reading.has(h.role) ? this.checked(run, state, all) : run(...all);
+    const result = this.run(run, state, all, !reading.has(h.role));
     if (isRefusal(result)) {
       if (!refusing.has(h.role) && result.$logged) return;
       if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);
@@ -330,7 +335,7 @@ export class Runtime implements Link {
       if (h.role === 'named' && result !== undefined && (typeof result !== 'object' || result === null)) {
         throw new TypeError('named must return refuse(...), settings or nothing'); // false must not accept a name
       }
-      this.effect(Item.Result, (to) => to.string(stringify(result)));
+      this.effect(Item.Result, (to) => to.string(program.settingsText(result)));
     } else if (h.role === 'scores') {
       this.effect(Item.Result, (to) => writeScores(program.hooks, to, result as Score[]));
     } else if (h.role === 'topics') {
@@ -403,7 +408,8 @@ export class Runtime implements Link {
 
   private think({ run }: Declared, from: Reader): void {
     const bot = readBot(this, from);
-    run(this.program.readState(from), bot);
+    const view = this.program.readState(from);
+    this.run(run, view, [view, bot]);
     const memory = stringify(bot.memory);
     this.effect(Item.Result, (to) => to.string(memory));
   }
@@ -413,7 +419,7 @@ export class Runtime implements Link {
     const answers = Array.from({ length: from.uint32() }, (_, i) => {
       const [player, granted] = [readPlayer(from), readViewpoint(from)];
       try {
-        return checkViewpoint(run(state, player, granted) as Viewpoint);
+        return checkViewpoint(this.run(run, state, [state, player, granted]) as Viewpoint);
       } catch (thrown) {
         if (i === 0) throw thrown;
         return undefined;
@@ -446,13 +452,15 @@ export class Runtime implements Link {
       program.handlers.flatMap((h, i) => (h.role === 'sees' ? [[program.indexOf(h.argument), i]] : [])),
     );
     const seen = new Uint8Array(elements.length * players.length);
-    for (const [i, element] of elements.entries()) {
-      const handler = handlers.get(types[i]!);
-      if (handler === undefined) continue;
-      const { run } = program.handlers[handler]!;
-      this.host.progress[0] = handler;
-      for (let k = 0; k < players.length; k++) seen[i * players.length + k] = run(state, players[k], element) ? 1 : 0;
-    }
+    program.within(state, undefined, () => {
+      for (const [i, element] of elements.entries()) {
+        const handler = handlers.get(types[i]!);
+        if (handler === undefined) continue;
+        const { run } = program.handlers[handler]!;
+        this.host.progress[0] = handler;
+        for (let k = 0; k < players.length; k++) seen[i * players.length + k] = run(state, players[k], element) ? 1 : 0;
+      }
+    });
     this.effect(Item.Result, (to) => {
       to.uint32(seen.length);
       const at = to.reserve(seen.length);

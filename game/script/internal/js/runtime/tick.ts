@@ -3,6 +3,7 @@
 import type { Grant } from '../game/grants.ts';
 import type { Refusal, Service } from '../game/handlers.ts';
 import type { Sender } from '../game/internal.ts';
+import { stringify } from '../game/json.ts';
 import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
 import type { TopicKey } from '../game/topics.ts';
 import type { Destination, Transfer } from '../game/transfers.ts';
@@ -18,6 +19,8 @@ import { checkKey, writeKey } from './topics.ts';
 /** The request in progress. */
 export interface Link {
   readonly program: Program;
+  /** All games of its engine. */
+  readonly programs: readonly Program[];
   readonly rand: Generator;
   /** Adds an item to the response, or nothing if `write` throws. */
   effect(item: Item, write?: (to: Writer) => void): void;
@@ -51,11 +54,6 @@ function copyOfState(program: Program, state: unknown): unknown {
 function text(value: unknown, name: string): string {
   if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${typeof value}`);
   return value;
-}
-
-/** Is JSON.stringify, but makes a Map an object, as Go does. */
-export function stringify(value: unknown): string {
-  return JSON.stringify(value, (_, v: unknown) => (v instanceof Map ? Object.fromEntries(v) : v)) ?? '';
 }
 
 export class RunningTick implements Tick, Sender {
@@ -140,7 +138,9 @@ export class RunningTick implements Tick, Sender {
   lineup(): Entry[] {
     this.#need('lineup', 'lineup');
     const { program } = this.#link;
-    const scores = program.game.rules.scores?.(copyOfState(program, this.#state)) ?? [];
+    const { scores: scoresOf } = program.game.rules;
+    const copy = scoresOf && copyOfState(program, this.#state);
+    const scores = program.within(copy, undefined, () => scoresOf?.(copy)) ?? [];
     const from = this.#link.ask(Item.AskLineup, (to) => writeScores(program.hooks, to, scores));
     return Array.from({ length: from.uint32() }, () => readEntry(from));
   }
@@ -263,7 +263,8 @@ export class RunningTick implements Tick, Sender {
     if (typeof where !== 'object') throw new TypeError("a destination is an object, such as { name: 'north' }");
     const { game = '', name = '', settings, existing = false, ...unknown } = where;
     for (const key in unknown) throw new TypeError(`a destination has no field ${key}`);
-    const json = stringify(settings);
+    const receiver = game ? this.#link.programs.find((p) => p.game.rules.def.name === game) : this.#link.program;
+    const json = receiver?.settingsText(settings) ?? stringify(settings);
     this.#link.effect(Item.Transfer, (to) => {
       to.string(kind.name);
       to.string(text(game, 'the game of a destination'));

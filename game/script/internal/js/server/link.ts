@@ -68,7 +68,3 @@ export function refusalOf(value: unknown): string | undefined {
   const text = (value as { $refused?: unknown } | null | undefined)?.$refused;
   return typeof text === 'string' ? text : undefined;
 }
-
-export function jsonOf(value: unknown): string | undefined {
-  return JSON.stringify(value, (_, v: unknown) => (v instanceof Map ? Object.fromEntries(v) : v));
-}

@@ -1,8 +1,9 @@
 import type { Grant } from '../game/grants.ts';
 import type { Refusal } from '../game/handlers.ts';
+import { stringify } from '../game/json.ts';
 import type { Method } from '../game/methods.ts';
 import type { AnyType, Type } from '../game/types.ts';
-import { type Failure, jsonOf, type Link, linked, type Problem, problem, problemPrefix, refusalOf } from './link.ts';
+import { type Failure, type Link, linked, type Problem, problem, problemPrefix, refusalOf } from './link.ts';
 
 /** The player who has sent a request. */
 export interface Caller {
@@ -208,7 +209,7 @@ export const node = {
    * unless it is unattended, can sleep or is a world.
    */
   async create({ settings, ...match }: MatchOptions = {}): Promise<string> {
-    return await ask('create', { ...match, settings: jsonOf(settings) });
+    return await ask('create', { ...match, settings: stringify(settings) || undefined });
   },
 
   /** Signs a token with which a player can join a running match. It reserves no seat, and does not call `onAuth`. */

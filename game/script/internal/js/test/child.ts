@@ -3,6 +3,7 @@
 
 import { resolve } from 'node:path';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { stringify } from '../game/json.ts';
 
 const protocol = 2;
 
@@ -71,7 +72,7 @@ export class Child {
 
   /** Returns the value of the response, or throws its error. */
   ask(request: object): unknown {
-    const line = JSON.stringify({ protocol, ...request }, (_, v) => (v instanceof Map ? Object.fromEntries(v) : v));
+    const line = stringify({ protocol, ...request });
     Atomics.store(this.signal, 0, 0);
     this.port.postMessage(line);
     while (!this.stuck && Atomics.load(this.signal, 0) === 0) { // the notification of the last response may be late

@@ -3,9 +3,10 @@ import type { Refusal, Service } from '../game/handlers.ts';
 import type { Def, Game } from '../game/rules.ts';
 import type { TopicKey } from '../game/topics.ts';
 import type { Destination } from '../game/transfers.ts';
+import type { AnyType } from '../game/types.ts';
 import { checkKey } from '../runtime/topics.ts';
 import { Child } from './child.ts';
-import { parseSave, programOf } from './games.ts';
+import { asSent, parseSave, programOf, saveOf, settingsOf } from './games.ts';
 import { type Fakes, type Joiner, type News, Sim } from './sim.ts';
 import { revive } from './values.ts';
 
@@ -81,15 +82,18 @@ export class Cluster {
 
   /** A copy of the grants that wait for their players, oldest first. Set it to hold some back, or to lose them. */
   get grants(): WaitingGrant[] {
-    const kinds = this.games.flatMap((game) => programOf(game).grants);
     return (this.ask('grants') as WaitingGrant[]).map((grant) => {
-      const type = kinds.find((kind) => kind.name === grant.kind)?.type;
+      const type = this.typeOf(grant);
       return type ? { ...grant, value: revive(type.shape, grant.value) } : grant;
     });
   }
 
   set grants(grants: WaitingGrant[]) {
-    this.ask('setGrants', { grants });
+    this.ask('setGrants', { grants: grants.map((g) => ({ ...g, value: asSent(this.typeOf(g), g.value) })) });
+  }
+
+  private typeOf({ kind }: WaitingGrant): AnyType | undefined {
+    return this.games.flatMap((game) => programOf(game).grants).find(({ name }) => name === kind)?.type;
   }
 
   /**
@@ -156,7 +160,7 @@ export class Cluster {
   /** Publishes a value, as `node.publish` does. The matches that hear the key get it in the next step. */
   publish<T>(to: TopicKey<T>, value: NoInfer<T>): void {
     const { topic, key } = checkKey(to, 'the first argument of publish');
-    this.ask('publish', { key: { topic: topic.name, key }, value });
+    this.ask('publish', { key: { topic: topic.name, key }, value: asSent(topic.type, value) });
   }
 
   /** Returns what is stored for the player with an id in a game, as of the last step, or `undefined`. */
@@ -171,7 +175,7 @@ export class Cluster {
 
   /** Replaces what is stored for a player who has no seat. It may be the save of another version. */
   setSaved(game: AnyGame, id: string, save: object): void {
-    this.ask('setSaved', { to: { game: nameOf(game) }, id, value: save });
+    this.ask('setSaved', { to: { game: nameOf(game) }, id, value: asSent(saveOf(game as Game<unknown>), save) });
   }
 
   /** Is `Sim.fake` for all matches, also for later ones. */
@@ -205,5 +209,5 @@ const nameOf = (game: AnyGame): string => game.rules.def.name;
 function destination(game: AnyGame, to: Omit<Destination, 'game'>): object {
   if (typeof to !== 'object') throw new TypeError("a destination is an object, such as { name: 'north' }");
   const { settings, ...rest } = to;
-  return { to: { ...rest, game: nameOf(game) }, settings };
+  return { to: { ...rest, game: nameOf(game) }, settings: asSent(settingsOf(game as Game<unknown>), settings) };
 }

@@ -1,5 +1,6 @@
 // What a match and a cluster look up in the rules of a game.
 
+import { withTexts } from '../game/json.ts';
 import type { Game } from '../game/rules.ts';
 import type { AnyType } from '../game/types.ts';
 import { Program } from '../runtime/declare.ts';
@@ -17,7 +18,17 @@ export function programOf(game: Game<unknown>): Program {
 export const parse = (type: AnyType | undefined, text: string): unknown =>
   type ? revive(type.shape, JSON.parse(text)) : JSON.parse(text);
 
+/** Returns a value as a client sends it. @internal */
+export const asSent = (type: AnyType | undefined, value: unknown): unknown => withTexts(type?.shape, value);
+
+/** Returns the type of a game's settings, if it has those. @internal */
+export const settingsOf = ({ rules }: Game<unknown>): AnyType | undefined => rules.settings?.details.argument;
+
+/** Returns the type of a game's saves, if it has those. @internal */
+export const saveOf = (game: Game<unknown>): AnyType | undefined =>
+  programOf(game).handlers.find((h) => h.role === 'playerSave')?.argument;
+
 /** Returns `undefined` for no save. @internal */
 export function parseSave(game: Game<unknown>, text: string | undefined): unknown {
-  return text ? parse(programOf(game).handlers.find((h) => h.role === 'playerSave')?.argument, text) : undefined;
+  return text ? parse(saveOf(game), text) : undefined;
 }

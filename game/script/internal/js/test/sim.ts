@@ -10,8 +10,8 @@ import { Writer } from '../runtime/buffer.ts';
 import { Copies } from '../runtime/copies.ts';
 import { checkKey } from '../runtime/topics.ts';
 import { Child, Refused } from './child.ts';
-import { parse, parseSave, programOf } from './games.ts';
-import { revive } from './values.ts';
+import { asSent, parse, parseSave, programOf, saveOf, settingsOf } from './games.ts';
+import { revive, reviveState } from './values.ts';
 
 /** How a match begins. */
 export interface SimOptions {
@@ -36,6 +36,7 @@ export interface Joiner extends Partial<Pick<Player, 'name' | 'id' | 'team' | 's
 /** A value of the type `T` as a client sends it: the fields that are left out are zero. */
 export type Given<T> =
   T extends Map<infer K, infer V> ? Map<K, Given<V>> | Record<string, Given<V>>
+  : T extends Set<infer E> ? T | readonly E[]
   : T extends readonly (infer E)[] ? readonly Given<E>[]
   : T extends object ? { [K in keyof T]?: Given<T[K]> }
   : T;
@@ -47,7 +48,7 @@ export type Given<T> =
 export type Viewed<T> =
   T extends Collection<infer K, infer V> ? Map<K, Viewed<V>> | ([K, V] extends [number, object] ? Viewed<V>[] : never)
   : T extends Map<infer K, infer V> ? Map<K, Viewed<V>>
-  : T extends Function ? T
+  : T extends Function | Set<unknown> ? T
   : T extends object ? { [K in keyof T]: Viewed<T[K]> }
   : T;
 
@@ -117,7 +118,8 @@ const maxWait = 60;
  */
 export function simulate<S, C, I>(game: Game<S, C, I>, options: SimOptions = {}): Sim<S, C, I> {
   if (!game?.rules?.def) throw new TypeError('simulate takes the default export of game.ts, or one game of its list');
-  const { seed = 1, settings, seats, name, dir = '.' } = options;
+  const { seed = 1, seats, name, dir = '.' } = options;
+  const settings = asSent(settingsOf(game as Game<unknown>), options.settings);
   const child = Child.of(dir);
   const news = child.ask({ op: 'new', to: { game: game.rules.def.name, name }, seed, seats, settings });
   return new Sim(game, child, news as News, new Map());
@@ -195,7 +197,7 @@ export class Sim<S, C = Commands<S>, I = object> {
 
   /** A copy of the whole state, with the fields that no player is sent. To change it, use `edit`. */
   get state(): S {
-    return revive(this.game.state.shape, this.ask('state')) as S;
+    return reviveState(programOf(this.game), this.ask('state')) as S;
   }
 
   /** The players, bots and spectators. */
@@ -220,12 +222,13 @@ export class Sim<S, C = Commands<S>, I = object> {
   edit(change: (state: S) => void): void {
     const { state } = this;
     const copies = new Copies(true);
-    programOf(this.game).watchCopies(copies);
-    copies.check(state, () => change(state), (error) => {
+    const program = programOf(this.game);
+    program.watchCopies(copies);
+    copies.check(state, () => program.within(state, undefined, () => change(state)), (error) => {
       throw error;
     });
     const to = new Writer();
-    programOf(this.game).codecOf(this.game.state).write(to, state, 'the state');
+    program.writeState(to, state);
     this.ask('setState', { state: Buffer.from(to.bytes.subarray(0, to.at)).toString('base64') });
   }
 
@@ -239,7 +242,7 @@ export class Sim<S, C = Commands<S>, I = object> {
 
   /** Adds a player, and returns their number. It throws {@link Refused} if the door does not let them in. */
   join({ save, ...player }: Joiner = {}): number {
-    return this.ask('join', { ...player, value: save }) as number;
+    return this.ask('join', { ...player, value: asSent(saveOf(this.game), save) }) as number;
   }
 
   /** Adds a player whom the handler `bot` controls, and returns their number. `skill` is from 0 to 100. */
@@ -287,7 +290,7 @@ export class Sim<S, C = Commands<S>, I = object> {
     const { details } = commands[command]!;
     const id = String(++this.commands);
     const reply = { done: false };
-    this.ask('command', { player, name: command, id, value: argument ?? null });
+    this.ask('command', { player, name: command, id, value: asSent(details.argument, argument) ?? null });
     this.replies.set(id, { reply, type: details.service?.reply ?? details.reply });
     return reply;
   }
@@ -305,12 +308,13 @@ export class Sim<S, C = Commands<S>, I = object> {
 
   /** Runs a tick of this match in which a player gets a grant. It throws {@link Refused} unless the game takes it. */
   give<T>(player: number, grant: Grant<T>, value: NoInfer<T>): void {
-    this.tickWith('give', { player, name: grant.name, value });
+    this.tickWith('give', { player, name: grant.name, value: asSent(grant.type, value) });
   }
 
   /** Runs a tick of this match with a call of a method, and returns its reply or throws {@link Refused}. */
   invoke<Q, A>(method: Method<Q, A>, argument: NoInfer<Q>): A {
-    return parse(method.reply, this.tickWith('invoke', { name: method.name, value: argument ?? null })) as A;
+    const value = asSent(method.argument, argument) ?? null;
+    return parse(method.reply, this.tickWith('invoke', { name: method.name, value })) as A;
   }
 
   /**
@@ -319,7 +323,7 @@ export class Sim<S, C = Commands<S>, I = object> {
    */
   deliver<T>(to: TopicKey<T>, value: NoInfer<T>): void {
     const { topic, key } = checkKey(to, 'the first argument of deliver');
-    this.ask('deliver', { key: { topic: topic.name, key }, value });
+    this.ask('deliver', { key: { topic: topic.name, key }, value: asSent(topic.type, value) });
   }
 
   /** Returns the keys of a topic that the match hears in its present state, sorted. */
@@ -379,7 +383,7 @@ export class Sim<S, C = Commands<S>, I = object> {
    * are left out. A collection is a list or a map, as in a page.
    */
   view(player: number): Viewed<S> {
-    return revive(this.game.state.shape, this.ask('view', { player }), true) as Viewed<S>;
+    return reviveState(programOf(this.game), this.ask('view', { player }), true) as Viewed<S>;
   }
 
   /** Returns the messages that a player has been sent so far. */
@@ -430,7 +434,7 @@ export class Sim<S, C = Commands<S>, I = object> {
         call++;
         continue;
       }
-      this.ask('answer', { call, ...outcome(() => fake(request as never)) });
+      this.ask('answer', { call, ...outcome(this.service(service)?.reply, () => fake(request as never)) });
       this.news.calls!.splice(call, 1);
     }
   }
@@ -457,7 +461,7 @@ export class Sim<S, C = Commands<S>, I = object> {
 }
 
 /** Returns the fields of a request that answers a call. */
-function outcome(fake: () => unknown): object {
+function outcome(reply: AnyType | undefined, fake: () => unknown): object {
   let value: unknown;
   try {
     value = fake();
@@ -467,5 +471,5 @@ function outcome(fake: () => unknown): object {
   }
   if (value instanceof Promise) throw new TypeError('a fake returns its reply at once, and cannot be async');
   const refused = (value as Partial<Refusal> | null | undefined)?.$refused;
-  return refused === undefined ? { value: value ?? null } : { failure: refused, refused: true };
+  return refused === undefined ? { value: asSent(reply, value) ?? null } : { failure: refused, refused: true };
 }

@@ -1,17 +1,52 @@
 // Makes the values that handlers have from JSON.
 
 import type { Collection } from '../game/collection.ts';
+import { fromText } from '../game/json.ts';
+import type { Slot } from '../game/referent.ts';
 import type { Shape } from '../game/types.ts';
 import { idField } from '../game/values.ts';
+import type { Program } from '../runtime/declare.ts';
+
+type Members = Record<string, unknown>;
+
+/** Returns the references within a value, each with its holder. */
+function* referencesIn(shape: Shape, value: unknown): Generator<[holder: Members, key: string, shape: Shape]> {
+  if (typeof value !== 'object' || value === null || shape.kind === 'collection') return;
+  if (shape.kind === 'optional') return yield* referencesIn(shape.elem!, value);
+  if (shape.elem) for (const element of (value as unknown[]).values()) yield* referencesIn(shape.elem, element);
+  const holder = value as Members;
+  for (const [key, { shape: field }] of (shape.variants?.get(holder['kind'] as string) ?? shape).fields ?? []) {
+    if (field.referent) yield [holder, key, field];
+    else yield* referencesIn(field, holder[key]);
+  }
+}
+
+/** Is `revive` for a state, whose references then read as its elements outside a handler too. @internal */
+export function reviveState(program: Program, json: unknown, isView = false): unknown {
+  const { shape } = program.game.state;
+  const state = revive(shape, json, isView);
+  program.within(state, undefined, () => {
+    for (const [holder, key, { referent }] of referencesIn(shape, state)) {
+      if (holder[key]) referent!.field(key).put(holder, holder[key]);
+    }
+  });
+  return state;
+}
 
 /** What is missing becomes zero, as in a new value. In a view, no value of an enum may stand for a hidden one. */
 export function revive(shape: Shape, json: unknown, isView = false): unknown {
-  const members = (json ?? {}) as Record<string, unknown>;
+  const members = (json ?? {}) as Members;
   switch (shape.kind) {
     case 'bool':
       return json ?? false;
     case 'string':
       return json ?? '';
+    case 'json':
+      return fromText((json ?? '') as string);
+    case 'ref':
+      return null; // its struct gives it the key
+    case 'set':
+      return new Set(revive({ ...shape, kind: 'list' }, json, isView) as unknown[]);
     case 'enum':
       return json || (isView ? '' : shape.values![0]);
     case 'optional':
@@ -38,15 +73,20 @@ export function revive(shape: Shape, json: unknown, isView = false): unknown {
       const own = Object.entries(members).filter(([name]) => /^as[A-Z]/.test(name));
       return revive(variant, Object.assign({}, members, ...own.map(([, fields]) => fields)), isView);
     }
-    case 'struct':
-      return shape.make(
+    case 'struct': {
+      const value = shape.make(
         Object.fromEntries(
           shape.fields!.map(([name, type]) => [
             name,
             revive(type.shape, Object.hasOwn(members, name) ? members[name] : undefined, isView),
           ]),
         ),
-      );
+      ) as object;
+      for (const [name, type] of shape.fields!) {
+        type.shape.referent?.field(name).put(value, (members[name] ?? null) as Slot);
+      }
+      return value;
+    }
     default:
       return Number(json ?? 0);
   }

@@ -135,3 +135,32 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
 		}
 	}
 }
+
+func TestAVendoredLibraryIsWritable(t *testing.T) {
+	t.Parallel()
+	const vectors = `let calls = 0;
+export class Vector { static made = 0; x = 0; constructor() { Vector.made++; } }
+export const scratch = new Vector(), pool = [];
+export function twice(x) { calls++; scratch.x = x; pool[0] = new Vector(); return 2 * scratch.x; }`
+	const source = `import { twice, Vector, scratch } from './FOLDER/vectors.js'; import old from './FOLDER/old.cjs';
+const mine = new Vector(), alias = scratch, table = { n: 0 };
+export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { name: 'g', version: 1 }, commands: {
+  use: o.request(o.nothing, o.int32, () => twice(4) + (mine.x = alias.x = old.scratch.x = 1)),
+  own: o.command(o.nothing, () => { table.n++; }) } });`
+	write := func(folder, library string) string {
+		return writeGame(t, strings.ReplaceAll(source, "FOLDER", folder), folder+"/vectors.js", library,
+			folder+"/old.cjs", "exports.scratch = { x: 0 };")
+	}
+	for folder, want := range map[string]string{
+		"vendor": `"value":9`, "lib/third_party/math": `"value":9`, "vendors": "a folder named vendor",
+	} {
+		p, err := tryFile(t, write(folder, vectors))
+		check(t, err)
+		expect(t, newSim(t, p.Game(), 1), "use", "{}", want)
+		expect(t, newSim(t, p.Game(), 1), "own", "{}", "keep it in the state")
+	}
+	_, err := tryFile(t, write("vendor", vectors+"\nconsole.log(process.env.HOME);"))
+	if err == nil || !strings.Contains(err.Error(), "vendor/vectors.js:5: process.env is not for game logic") {
+		t.Errorf("the other checks must still apply: %v", err)
+	}
+}

@@ -1,6 +1,7 @@
 // Compiles a game's logic to the body of a function; see Wrapped in runtime/globals.ts.
 
 import { type BuildOptions, type Plugin, transform } from 'esbuild';
+import { isVendored } from '../runtime/vendored.ts';
 import { keepClosuresYoung } from './closures.ts';
 import { Edit } from './edit.ts';
 import { configure, type Output } from './output.ts';
@@ -39,7 +40,8 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
   checkRefusals(out);
   const variables = variablesOf(out.tree);
   const mentioned = new Set(out.find((node) => node.type === 'Identifier').map(({ name }) => name));
-  const own = new Set(variables.filter(({ id }) => out.own.has(id)).map(({ id }) => id.name));
+  const guarded = variables.filter(({ id }) => out.own.has(id) && !isVendored(out.position(id)!.file));
+  const own = new Set(guarded.map(({ id }) => id.name));
   const theirs = variables
     .filter(({ id }) => mentioned.has(id.name) && !own.has(id.name))
     .map(({ id, init }) => (isCallOf(init, '__commonJS') ? `${id.name}()` : id.name));

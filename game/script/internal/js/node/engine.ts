@@ -10,6 +10,7 @@ import { Copies } from '../runtime/copies.ts';
 import { describeAll, gamesOf, Program } from '../runtime/declare.ts';
 import type { Wrapped } from '../runtime/globals.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
+import { isVendored } from '../runtime/vendored.ts';
 import { type Channel, openChannel, startThread } from './channel.ts';
 import { WorkClock } from './clock.ts';
 import { exit, Flag, type Frame, Input, Kind, Output } from './frames.ts';
@@ -147,7 +148,10 @@ function readText(input: Input): string {
 
 function load(filename: string, bundle: string, source: Source, comment: string): Promise<Loaded> {
   const run = compileFunction(bundle + comment, ['overtimeHost'], { filename }) as Wrapped;
-  const own = bundle.split('\n').filter((line, i) => source.own(i, line.length));
+  const own = bundle.split('\n').filter((line, i) => {
+    const file = source.own(i, line.length)?.file;
+    return file && !isVendored(file);
+  });
   return loadGuarded(run, own.join('\n'));
 }
 

@@ -8,7 +8,8 @@ const maxPositions = 4;
 
 const readOnlyAdvice =
   "a module's variables, the instances in them and static fields are read-only, since all matches share them and a " +
-  'failover would lose them: keep it in the state, and scratch space in a local variable or a typed array';
+  'failover would lose them: keep it in the state, and scratch space in a local variable or a typed array; a copied ' +
+  'library belongs in a folder named vendor';
 
 export class Source {
   private map: SourceMap | undefined;

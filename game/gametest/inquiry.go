@@ -130,7 +130,8 @@ func (f *foresight) describe(m mismatch) string {
 	if d, ok := structs.Inspect(f.sim.Match); ok {
 		_, got = d.DescribeColumn(m.kind, m.field, m.got)
 		name, want = d.DescribeColumn(m.kind, m.field, m.want)
-		if name = f.def.Language.Path(name); m.field == exists {
+		name = f.def.Language.Path(name)
+		if m.field == exists {
 			name = "an element of " + name
 		}
 	} else if m.field != exists {

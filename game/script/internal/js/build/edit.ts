@@ -12,12 +12,13 @@ export class Edit extends MagicString {
   /** Returns the source map of the changed code. What is inserted has the position of the code that follows it. */
   sourceMap(): SourceMapPayload {
     const { mappings: pieces } = this.generateDecodedMap();
-    const moved = this.out.mappings.map((segments, line) =>
-      segments.map(([column, ...source]) => {
-        const [now = 0, , , before = 0] = pieces[line]?.findLast((piece) => piece[3]! < column) ?? [];
+    const moved = this.out.mappings.map((segments, line) => {
+      if (!pieces[line]?.some(([now, , , before]) => now !== before)) return segments;
+      return segments.map(([column, ...source]) => {
+        const [now = 0, , , before = 0] = pieces[line]!.findLast((piece) => piece[3]! < column) ?? [];
         return [column + now - before, ...source] as SourceMapSegment;
-      }),
-    );
+      });
+    });
     return { ...this.out.map, mappings: encode(moved) };
   }
 }

@@ -49,7 +49,7 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
 
   const edit = new Edit(out);
   guardAssignments(out, edit, own);
-  keepClosuresYoung(out, edit);
+  keepClosuresYoung(edit, out.closures);
   if (now) edit.prepend(`overtimeHost.readsDate?.(${JSON.stringify(out.at(now))}); `);
   edit.prepend(`'use strict'; return (async () => { const ${Object.values(absent).map((name) => `${name} = {}`)}; `);
   const positions = Buffer.from(JSON.stringify(edit.sourceMap())).toString('base64');

@@ -8,7 +8,8 @@ import { decode, type SourceMapMappings } from '@jridgewell/sourcemap-codec';
 import type { AnyNode, Program } from 'acorn';
 import type { BuildOptions, BuildResult, Metafile, Plugin } from 'esbuild';
 import type { Position } from '../runtime/declare.ts';
-import { parse, walk } from './syntax.ts';
+import { assignedClosure } from './closures.ts';
+import { isFunction, parse, walk } from './syntax.ts';
 
 declare const overtimeLibrary: Plugin; // from boot.cjs
 
@@ -39,7 +40,10 @@ export class Output {
   readonly inputs: Metafile['inputs'];
   /** The author's among them. */
   readonly files: string[] = [];
+  /** The functions of packages are empty here. */
   readonly tree: Program;
+  /** The results of assignedClosure, also for packages. */
+  readonly closures = new Set<number>();
   /** The nodes of the author's code, each with its parent. */
   readonly own = new Map<AnyNode, AnyNode>();
   readonly warnings: string[] = [];
@@ -60,16 +64,23 @@ export class Output {
     this.map = { ...map, sources: paths.map((p) => (!isOwn(p) || existsSync(p) ? p : `node_modules/${p}`)) };
     this.mappings = decode(map.mappings);
     for (const line of this.code.split('\n')) this.starts.push(this.starts.at(-1)! + line.length + 1);
-    this.tree = parse(this.code, (start) => {
+    const ownSources = this.map.sources.map((source) => isOwn(source!));
+    const ownLines = this.mappings.map((segments) => segments.some(([, source]) => ownSources[source!]));
+    const hasOwn = ({ start, end }: AnyNode) => ownLines.slice(this.lineAt(start), this.lineAt(end) + 1).includes(true);
+    const finished = (node: AnyNode): void => {
+      const closure = assignedClosure(node);
+      if (closure !== undefined) this.closures.add(closure);
+      // To keep the whole tree of a large library would take as long as to parse it.
+      if (isFunction(node) && node.body.type === 'BlockStatement' && !hasOwn(node)) node.body.body = [];
+    };
+    this.tree = parse(this.code, finished, (start) => {
       const file = this.position({ start })?.file ?? 'a module';
       this.warnings.push(`${file} has syntax that Overtime cannot read yet: it is built, but not checked for mistakes`);
     });
-    const ownSources = this.map.sources.map((source) => isOwn(source!));
-    const hasOwn = this.mappings.map((segments) => segments.some(([, source]) => ownSources[source!]));
     walk(this.tree, (node, parent) => {
-      const line = this.lineAt(node.start);
-      if (hasOwn[line] && isOwn(this.position(node)?.file ?? 'node_modules/')) this.own.set(node, parent);
-      return hasOwn.slice(line, this.lineAt(node.end) + 1).includes(true);
+      const file = this.position(node)?.file;
+      if (file && isOwn(file)) this.own.set(node, parent);
+      return hasOwn(node);
     });
   }
 
@@ -105,7 +116,7 @@ export class Output {
   /** Returns the nodes of the author's code that pass a test, in their order. */
   find<N extends AnyNode>(test: (node: AnyNode) => node is N): N[];
   find(test?: (node: AnyNode) => boolean): AnyNode[];
-  find(test = (_: AnyNode): boolean => true): AnyNode[] {
+  find(test: (node: AnyNode) => boolean = () => true): AnyNode[] {
     return [...this.own.keys()].filter(test).sort((a, b) => a.start - b.start);
   }
 }

@@ -1,10 +1,25 @@
 // Reads the code of a bundle. In a bundle, esbuild has renamed every variable that would hide another, so a name needs
 // no analysis of scopes: it means the one variable of that name in the blocks around it.
 
-import { type AnyNode, type CallExpression, type Identifier, Parser, type Program } from 'acorn';
+import { type AnyNode, type CallExpression, type Identifier, type Options, Parser, type Program } from 'acorn';
 
-/** Leaves it to V8 to judge regular expressions, and the mistakes after which parsing can go on. */
-class Lenient extends Parser {
+/** What acorn has for its subclasses. */
+const Base = Parser as unknown as new (options: Options, code: string) => {
+  parse(): Program;
+  finishNode(node: AnyNode, type: string): AnyNode;
+};
+
+class Reader extends Base {
+  constructor(code: string, private readonly finished: (node: AnyNode) => void) {
+    super({ ecmaVersion: 'latest', sourceType: 'module' }, code);
+  }
+
+  override finishNode(node: AnyNode, type: string): AnyNode {
+    this.finished(super.finishNode(node, type));
+    return node;
+  }
+
+  // It is for V8 to judge regular expressions, and the mistakes after which parsing can go on.
   raiseRecoverable(): void {}
   validateRegExpFlags(): void {}
   validateRegExpPattern(): void {}
@@ -13,11 +28,14 @@ class Lenient extends Parser {
 /** esbuild precedes each module with a comment. */
 const moduleStart = '\n// ';
 
-/** Returns the tree of a bundle, without the modules that the parser cannot read. `skip` gets the offset for each. */
-export function parse(code: string, skip: (offset: number) => void): Program {
+/**
+ * Returns the tree of a bundle, without the modules that the parser cannot read. `skip` gets an offset in each.
+ * `finished` gets every node once it is complete, and after a skip again.
+ */
+export function parse(code: string, finished: (node: AnyNode) => void, skip: (offset: number) => void): Program {
   for (;;) {
     try {
-      return Lenient.parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
+      return new Reader(code, finished).parse();
     } catch (thrown) {
       const { pos = 0 } = thrown as { pos?: number };
       const start = Math.max(code.lastIndexOf(moduleStart, pos - 1), 0);
@@ -45,8 +63,8 @@ export function walk(root: AnyNode, visit: (node: AnyNode, parent: AnyNode) => u
   }
 }
 
-export const isFunction = ({ type }: AnyNode): boolean =>
-  type === 'FunctionExpression' || type === 'ArrowFunctionExpression' || type === 'FunctionDeclaration';
+export const isFunction = (node: AnyNode) =>
+  node.type === 'FunctionExpression' || node.type === 'ArrowFunctionExpression' || node.type === 'FunctionDeclaration';
 
 export const isName = (node: AnyNode | null | undefined, name: string): boolean =>
   node?.type === 'Identifier' && node.name === name;

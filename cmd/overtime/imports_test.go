@@ -114,7 +114,7 @@ var rules = map[string]rule{
 		script + "/bundle", script + "/declaration", script + "/engine",
 		"game/gametest", script + "/checking", script + "/driving",
 		script + "/logic", script + "/child", "game/script/hosted", "game/literals"}},
-	script + "/backend": {own: []string{script + "/child"}, not: []string{"net"}},
+	script + "/backend": {own: []string{script + "/child"}},
 	script + "/child":   {modules: []string{syscalls}, not: []string{"net"}},
 	script + "/bundle":  {own: []string{"game/private", script + "/js", script + "/child"}, not: []string{"net"}},
 	script + "/copying": {own: []string{"game/internal/dynamic"}, not: impure},

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,9 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/declaration"
 	"github.com/overtime-server/overtime/game/structs"
 )
+
+// serverFlags limit the garbage on the heap. By default, open streams leave more of it than they hold themselves.
+var serverFlags = []string{"--max-semi-space-size=2", "--heap-growing-percent=30"}
 
 // A Refusal is the error of a function of server.ts that has returned refuse(text).
 type Refusal = backend.Refusal
@@ -75,7 +79,7 @@ func StartServer(dir string, o Options, answer Answerer) (*Server, error) {
 		Log: o.Log, Output: cmp.Or(o.Stderr, io.Discard), Code: code, Map: sourceMap, Concurrency: s.concurrency,
 		Answer: answer,
 		Command: func() *exec.Cmd {
-			return child.Command(node, nil, program, filepath.Join(dir, bundle.Server))
+			return child.Command(node, serverFlags, program, filepath.Join(dir, bundle.Server))
 		},
 		Accept: func(text []byte) error {
 			var d struct {
@@ -113,7 +117,7 @@ func (s *Server) readServices(types []byte) error {
 // concurrency returns how many calls of a function a node runs at once. Hooks count like a service without the option.
 func (s *Server) concurrency(function string) int {
 	const standard = 64 // see cluster.Service
-	if function == handler {
+	if function == backend.Handler {
 		return backend.MaxCalls
 	}
 	var services map[string]int
@@ -157,18 +161,9 @@ func (s *Server) Call(ctx context.Context, function string, argument, result any
 	return nil
 }
 
-// handler is the function that has the routes.
-const handler = "handler"
-
-// Request runs the routes at most once, and decodes their response; see js/node/routes.ts. When ctx ends, it aborts the
-// request's signal, and still waits.
-func (s *Server) Request(ctx context.Context, request, response any) error {
-	value, err := s.process.Request(ctx, handler, request)
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(value, response)
-}
+// RoundTrip passes a request to the routes, at most once; see js/node/http.ts. It waits while no process runs. The end
+// of the request's context aborts its signal. The caller must close the body of the response.
+func (s *Server) RoundTrip(r *http.Request) (*http.Response, error) { return s.process.RoundTrip(r) }
 
 // A ServiceCall is one call of a service.
 type ServiceCall struct {

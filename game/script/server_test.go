@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -208,6 +209,37 @@ func TestACallThatEndsItsProcessCostsNoOther(t *testing.T) {
 		t.Errorf("outcomes: %s; %s", innocent, guilty)
 	}
 	awaitLog(t, log, "server.ts:6: Error: in a timer")
+}
+
+func TestRoutesThatOutliveTheirClientsAreNoticed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes 20 s")
+	}
+	t.Parallel()
+	s, log, err := tryServer(t, `export default s.server({ async handler({ url, signal }) {
+		console.log('began', url);
+		await new Promise((resolve) => url.endsWith('/loop') && (signal.onabort = () => { for (;;); }));
+	} });`)
+	check(t, err)
+	leave := func(path string) {
+		ctx, cancel := context.WithCancel(t.Context())
+		r := httptest.NewRequestWithContext(ctx, "GET", path, nil)
+		r.RequestURI, r.Body = "", nil
+		r.Header.Set("X-Forwarded-Proto", "http")
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		defer cancel()
+		wg.Go(func() { s.RoundTrip(r) })
+		awaitLog(t, log, "began http://example.com"+path)
+	}
+	leave("/never")
+	for began := time.Now(); s.Status().Now["calls_late"] != 1; time.Sleep(50 * time.Millisecond) {
+		if time.Since(began) > 2*time.Minute {
+			t.Fatalf("the status is %+v", s.Status())
+		}
+	}
+	leave("/loop")
+	awaitLog(t, log, "running=[handler]")
 }
 
 func TestAnEndlessLoopInAServiceIsEnded(t *testing.T) {

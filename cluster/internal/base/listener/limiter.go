@@ -24,7 +24,7 @@ type Limiter struct {
 	from    map[net.Conn]netip.Addr
 	count   map[netip.Addr]int         // by network
 	idle    list.List                  // of tracked, between two requests, oldest first
-	polling list.List                  // likewise, in a request with the parameter wait
+	polling list.List                  // likewise, in a request with the parameter wait, or for server-sent events
 	places  map[net.Conn]*list.Element // in either
 	refused uint64
 	said    time.Time // when that was logged last
@@ -75,7 +75,7 @@ func (l *Limiter) State(conn net.Conn, s http.ConnState) {
 
 // Request notes what a connection has asked for.
 func (l *Limiter) Request(conn net.Conn, r *http.Request) {
-	if r.URL.Query().Has("wait") {
+	if r.URL.Query().Has("wait") || r.Header.Get("Accept") == "text/event-stream" {
 		l.track(conn, &l.polling)
 	}
 }

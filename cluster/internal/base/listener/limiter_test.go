@@ -103,3 +103,19 @@ func TestLongPollsMakeRoom(t *testing.T) {
 		}
 	})
 }
+
+func TestStreamsOfEventsMakeRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := NewLimiter(2, netip.Addr.IsLoopback, slog.New(slog.DiscardHandler))
+		stream, player := &caller{from: "127.0.0.1:1"}, &caller{from: "127.0.0.1:2"}
+		r := httptest.NewRequest(http.MethodGet, "/news", nil)
+		r.Header.Set("Accept", "text/event-stream")
+		l.State(stream, http.StateNew)
+		l.Request(stream, r)
+		time.Sleep(longPoll)
+		l.State(player, http.StateNew)
+		if !stream.closed || player.closed {
+			t.Errorf("closed: the stream %v, the new connection %v", stream.closed, player.closed)
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package develop
 
 import (
+	"bufio"
 	"bytes"
 	"crypto/subtle"
 	"html/template"
@@ -100,6 +101,7 @@ func (d *developer) pass(w http.ResponseWriter, r *http.Request) {
 		},
 		ErrorLog: log.New(io.Discard, "", 0),
 	}
+	_ = http.NewResponseController(w).EnableFullDuplex() // a route may answer while it reads
 	proxy.ServeHTTP(w, r)
 }
 
@@ -194,14 +196,20 @@ func (d *developer) addOverlay(a *http.Response) error {
 	if !strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") || a.Header.Get("Content-Encoding") != "" || a.Request.Method == http.MethodHead {
 		return nil
 	}
-	page, err := io.ReadAll(a.Body)
-	if err != nil {
+	page := bufio.NewReader(a.Body) // a route may stream it
+	start, err := page.Peek(2)
+	if err != nil && err != io.EOF {
 		return err
 	}
-	a.Body.Close()
-	page = append(page, web.MarkupFor(page, d.news.overlay())...)
-	a.Body, a.ContentLength = io.NopCloser(bytes.NewReader(page)), int64(len(page))
-	a.Header.Set("Content-Length", strconv.Itoa(len(page)))
+	markup := web.MarkupFor(start, d.news.overlay())
+	a.Body = struct {
+		io.Reader
+		io.Closer
+	}{io.MultiReader(page, bytes.NewReader(markup)), a.Body}
+	if a.ContentLength >= 0 {
+		a.ContentLength += int64(len(markup))
+		a.Header.Set("Content-Length", strconv.FormatInt(a.ContentLength, 10))
+	}
 	a.Header.Set("Cache-Control", "no-store")
 	for _, name := range []string{"Content-Security-Policy", "X-Frame-Options", "ETag", "Last-Modified"} {
 		a.Header.Del(name)

@@ -1,13 +1,10 @@
 package scripted
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +12,6 @@ import (
 	"testing/fstest"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -75,7 +71,7 @@ func TestRoutesSpeakHTTP(t *testing.T) {
 		t.Skip("takes seconds: make test-long")
 	}
 	node := startRoutes(t, `
-		'/echo': async (r) => new Response(await r.arrayBuffer(), { headers: { 'X-Text': r.headers.get('X-Text') } }),
+		'/echo': (r) => new Response(r.body, { headers: { 'X-Text': r.headers.get('X-Text') } }),
 		'/where': (r, { address }) => new Response([r.method, r.url, address].join(' ')),
 		'/cookies': () => new Response('ok', { headers: [['Set-Cookie', 'a=1; Expires=Wed, 21 Oct 2037 07:28:00 GMT'],
 			['Set-Cookie', 'b=2'], ['Vary', 'Cookie'], ['Content-Length', '99'], ['Transfer-Encoding', 'gzip']] }),
@@ -86,8 +82,15 @@ func TestRoutesSpeakHTTP(t *testing.T) {
 		'/refuse': () => refuse('not today'),
 		'/throw': () => { throw new Error('a secret'); },
 		'/wrong': () => 'text',
-		'/endless': () => new Response(new ReadableStream({ pull: (c) => c.enqueue(new Uint8Array(1 << 20)) })),
+		'/words': () => new Response(ReadableStream.from(['no bytes'])),
+		'/control': () => new Response('', { headers: { 'X-Text': '\u0001' } }),
+		'/packed': (r) => new Response(new Response(new URL(r.url).searchParams.get('text')).body
+			.pipeThrough(new CompressionStream('gzip')), { status: 404, headers: { 'Content-Encoding': 'gzip' } }),
+		'/router': (r) => new Response(r.method === 'HEAD' ? null : 'no such hero', { status: 404 }),
 		'/passed': (r) => fetch(new URL('/overtime.js', r.url)),
+		'/copied': (r) => routes['/passed'](r).then((all) => all.clone()).then((all) => new Response(all.body, all)),
+		'/relay': (r) => fetch(new URL('/echo', r.url), r),
+		'/names': (r) => new Response([...r.headers.keys()].join()),
 		'/who': async (r) => Response.json(await node.who(r))`)
 	do := func(method, path, body string, headers ...string) reply {
 		return fetch(t.Context(), method, node.URL()+path, body, headers...)
@@ -103,6 +106,10 @@ func TestRoutesSpeakHTTP(t *testing.T) {
 	}
 	do("PUT", "/where?a=%20b", "", "X-Forwarded-For", "203.0.113.7", "X-Forwarded-Proto", "https").
 		want(t, 200, "PUT https"+strings.TrimPrefix(node.URL(), "http")+"/where?a=%20b 203.0.113.7")
+	do("GET", "/where?a=ü;b=%", "").want(t, 200, "/where?a=%C3%BC;b=% ")
+	do("GET", "/names", "", "Overtime-Call", "x", "Connection", "Upgrade", "Upgrade", "websocket").
+		want(t, 200, "accept-encoding,host,user-agent,x-forwarded-for,x-forwarded-proto")
+	do("POST", "/relay", "passed on", "X-Text", "a").want(t, 200, "passed on")
 	do("GET", "/where", "ignored").want(t, 200, "GET "+node.URL()+"/where 127.0.0.1")
 	do("POST", "/cookies", "", "Origin", "https://cdn.example").want(t, 200, "ok").
 		wantHeader(t, "Set-Cookie", "a=1; Expires=Wed, 21 Oct 2037 07:28:00 GMT", "b=2").
@@ -112,42 +119,24 @@ func TestRoutesSpeakHTTP(t *testing.T) {
 	do("GET", "/redirect", "").want(t, 303, "").wantHeader(t, "Location", "https://example.com/a")
 	do("DELETE", "/empty", "").want(t, 204, "")
 	do("TRACE", "/where", "").want(t, 400, "")
-	for _, path := range []string{"/room/abc", "/unrouted"} {
+	for _, path := range []string{"/room/abc", "/unrouted", "/packed?text=Not+Found"} {
 		do("GET", path, "").want(t, 404, "")
-		do("GET", path, "", "Accept", "text/html").want(t, 200, "the page")
+		do("GET", path, "", "Accept", "text/html").want(t, 200, "the page").wantHeader(t, "Content-Encoding")
+		do("HEAD", path, "", "Accept", "text/html").want(t, 200, "")
 	}
-	do("GET", "/missing", "", "Accept", "text/html").want(t, 404, "no such hero")
+	for _, path := range []string{"/missing", "/router", "/packed?text=no+such+hero"} {
+		do("GET", path, "", "Accept", "text/html").want(t, 404, "no such hero")
+		do("HEAD", path, "", "Accept", "text/html").want(t, 404, "")
+	}
 	do("GET", "/refuse", "").want(t, 403, `"detail":"not today"`)
-	for _, path := range []string{"/throw", "/wrong", "/endless"} {
+	for _, path := range []string{"/throw", "/wrong", "/words", "/control"} {
 		do("GET", path, "").want(t, 500, "something has gone wrong on the server")
 	}
-	do("GET", "/passed", "").want(t, 200, do("GET", "/overtime.js", "").text).wantHeader(t, "Content-Encoding")
+	for _, path := range []string{"/passed", "/copied"} {
+		do("GET", path, "", "Accept-Encoding", "gzip").want(t, 200, do("GET", "/overtime.js", "").text).
+			wantHeader(t, "Content-Encoding")
+	}
 	do("GET", "/who", "").want(t, 401, "unauthorized").wantHeader(t, "WWW-Authenticate", "Bearer")
-}
-
-func TestBodiesAreBounded(t *testing.T) {
-	var s routes
-	read := func(size int) (*body, error) {
-		b := &body{routes: &s}
-		r := httptest.NewRequest("POST", "/", bytes.NewReader(make([]byte, size)))
-		r.ContentLength = -1
-		return b, b.read(httptest.NewRecorder(), r)
-	}
-	for _, x := range []struct {
-		others int64
-		size   int
-		want   error
-	}{
-		{0, maxBody + 1, admin.ErrTooLarge}, {maxBuffered - maxBody, maxBody, nil},
-		{maxBuffered, smallBody + 1, admin.ErrBusy}, {maxBuffered, smallBody, nil},
-	} {
-		s.buffered.Store(x.others)
-		b, err := read(x.size)
-		b.release()
-		if !errors.Is(err, x.want) || s.buffered.Load() != x.others {
-			t.Errorf("%+v: %v, and %d bytes stay counted", x, err, s.buffered.Load())
-		}
-	}
 }
 
 func TestRequestsThatDoNotEnd(t *testing.T) {
@@ -158,6 +147,10 @@ func TestRequestsThatDoNotEnd(t *testing.T) {
 			r.signal.onabort = () => { seen.aborted++; reject(r.signal.reason); };
 		}),
 		'/exit': () => { appendFileSync(process.env.RUNS, 'once '); process.exit(1); },
+		'/drop': () => { // a request whose connection breaks is not repeated
+			appendFileSync(process.env.RUNS, 'more ');
+			for (const handle of process._getActiveHandles()) if (handle.server) handle.destroy();
+		},
 		'/runs': () => new Response(readFileSync(process.env.RUNS) + 'only')`)
 	get := func(ctx context.Context, path string) reply { return fetch(ctx, "GET", node.URL()+path, "") }
 	await := func(text string) {
@@ -174,7 +167,9 @@ func TestRequestsThatDoNotEnd(t *testing.T) {
 	await(`"waiting":2`)
 	get(t.Context(), "/exit").want(t, 503, "try again")
 	wg.Wait()
-	if got := get(t.Context(), "/runs").text; got != "once only" {
+	await(`"waiting":0`)
+	get(t.Context(), "/drop").want(t, 503, "try again")
+	if got := get(t.Context(), "/runs").text; got != "once more only" {
 		t.Errorf("the route has run %s", got)
 	}
 }

@@ -33,7 +33,6 @@ var errNoSecond = errors.New("no further process of server.ts starts")
 type call struct {
 	function string
 	argument json.RawMessage
-	public   bool // see Supervisor.Request
 	ends     int  // of processes during it
 	suspect  bool // it should run alone
 	blame    int
@@ -129,9 +128,6 @@ func (s *Supervisor) attempt(ctx context.Context, c *call) (json.RawMessage, err
 	value, err := p.call(ctx, c)
 	if !errors.Is(err, errExited) || errors.Is(err, errTooLate) {
 		return value, err
-	}
-	if c.public {
-		return nil, fmt.Errorf("the process of server.ts has ended during the request: %s", p.end.cause)
 	}
 
 	s.mu.Lock()

@@ -4,6 +4,7 @@
 // All calls share the main process. If that ends or stands still, it is replaced, and its calls are repeated, as they
 // would be after a failover. Calls that keep meeting such an end are separated from each other (apart.go), so that only
 // the one that causes it fails. A process ends by itself when its node has. It can also call its node (questions.go).
+// HTTP requests reach it as HTTP (http.go).
 package backend
 
 import (
@@ -197,20 +198,12 @@ func (s *Supervisor) supervise(p *process) {
 
 // Call runs a function at least once, unless ctx ends first, and returns its value. When ctx ends, the function's
 // signal is aborted, and Call still waits for it. After an error other than a Refusal, the function may have run.
-func (s *Supervisor) Call(ctx context.Context, function string, argument any) (json.RawMessage, error) {
-	return s.run(ctx, &call{function: function}, argument)
-}
-
-// Request is like Call, but for what anybody may send. The function runs at most once, and all other calls go first.
-func (s *Supervisor) Request(ctx context.Context, function string, argument any) (json.RawMessage, error) {
-	return s.run(ctx, &call{function: function, public: true}, argument)
-}
-
-func (s *Supervisor) run(ctx context.Context, c *call, argument any) (_ json.RawMessage, err error) {
-	if err := s.enter(c.function); err != nil {
+func (s *Supervisor) Call(ctx context.Context, function string, argument any) (_ json.RawMessage, err error) {
+	if err := s.enter(function); err != nil {
 		return nil, err
 	}
-	defer s.leave(c.function)
+	defer s.leave(function)
+	c := &call{function: function}
 	if c.argument, err = json.Marshal(argument); err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ const (
 )
 
 // request is a line to the process. It calls a function, answers the question with its id, or else aborts the call with
-// its id. The first has id 0, and the code as its argument.
+// its id. The first has id 0, and the code and the secret as its argument.
 type request struct {
 	ID       uint64          `json:"id"`
 	Function string          `json:"function,omitempty"`
@@ -39,6 +39,7 @@ type message struct {
 	Value   json.RawMessage
 	Refused *string
 	Thrown  string
+	Port    uint16 // with id 0: where the routes listen
 	Stray   string // an exception that belongs to no call; the other fields are then empty
 	Fatal   bool   // the process exits because of Stray
 
@@ -46,6 +47,7 @@ type message struct {
 
 	Beat     bool // the event loop runs; likewise
 	Debugged bool // with Beat: a debugger may stop it for any time
+	Overdue  int  // with Beat: the routes that still run long after their signal was aborted
 }
 
 func (m message) outcome() (json.RawMessage, error) {
@@ -82,7 +84,8 @@ type waiter struct {
 	outcome   chan message // of size 1
 	began     int          // process.checks at that time
 	aborted   bool
-	abortedAt int // likewise
+	abortedAt int  // likewise
+	abandoned bool // see process.abandon
 }
 
 // process is one run of Node.js.
@@ -91,8 +94,8 @@ type process struct {
 	cfg      *Config
 	cmd      *exec.Cmd
 	link     child.Channel
+	routes   *transport
 	requests chan request  // has no buffer: a caller waits for the writer
-	public   chan request  // likewise, for those that are written only while no other waits
 	loading  chan message  // of size 1: the outcome of id 0
 	beats    chan struct{} // of size 1
 	done     chan struct{} // closed when it has exited, and all its messages are read
@@ -102,6 +105,7 @@ type process struct {
 	lastID   uint64
 	loaded   bool
 	debugged bool
+	overdue  int    // see message
 	checks   int    // since it has loaded, unless it is debugged
 	silent   int    // those since its last message
 	end      ending // does not change once run has returned
@@ -111,7 +115,7 @@ type process struct {
 // startProcess returns a process for which the caller must call run, and then close done.
 func startProcess(cfg *Config) (p *process, err error) {
 	p = &process{
-		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), public: make(chan request),
+		cfg: cfg, cmd: cfg.Command(), requests: make(chan request), routes: newTransport(),
 		loading: make(chan message, 1), beats: make(chan struct{}, 1), done: make(chan struct{}),
 		waiting: map[uint64]*waiter{},
 	}
@@ -127,6 +131,7 @@ func (p *process) load() (declaration json.RawMessage, err error) {
 	go p.writeRequests()
 	select {
 	case m := <-p.loading:
+		p.routes.port = m.Port
 		return m.outcome()
 	case <-p.done:
 		return nil, fmt.Errorf("server.ts has ended its process while it was loaded: %s", p.end.cause)
@@ -171,21 +176,15 @@ func (p *process) exited() bool {
 
 func (p *process) writeRequests() {
 	encoder := json.NewEncoder(p.link.To)
-	code := map[string]string{"code": string(p.cfg.Code), "map": string(p.cfg.Map)}
+	code := map[string]string{"code": string(p.cfg.Code), "map": string(p.cfg.Map), "secret": p.routes.secret}
 	_ = encoder.Encode(map[string]any{"id": 0, "argument": code}) // if it has exited, load says why
 	for {
-		var r request
 		select {
-		case r = <-p.requests:
-		default:
-			select {
-			case r = <-p.requests:
-			case r = <-p.public:
-			case <-p.done:
-				return
-			}
+		case r := <-p.requests:
+			_ = encoder.Encode(r) // it is exiting, and a kill would hide why
+		case <-p.done:
+			return
 		}
-		_ = encoder.Encode(r) // it is exiting, and a kill would hide why
 	}
 }
 
@@ -199,6 +198,7 @@ func (p *process) run(ask func(*question)) {
 	defer time.AfterFunc(exitWithin, p.kill).Stop() // it is of no use without its channel
 	_ = p.cmd.Wait()                                // ProcessState has the cause
 	p.link.Close()
+	p.routes.closeIdle()
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -219,8 +219,8 @@ func (p *process) run(ask func(*question)) {
 // check kills a process that is frozen or loops, and one in which calls that never return have taken half of a
 // function's turns. Nothing else would free what those hold. It reports whether the process has been heard lately.
 func (p *process) check() (heard bool) {
-	overdue := map[string]int{}
 	p.mu.Lock()
+	overdue := map[string]int{Handler: p.overdue}
 	if p.loaded && !p.debugged {
 		p.checks, p.silent = p.checks+1, p.silent+1
 	}
@@ -262,8 +262,11 @@ func (p *process) giveUp(cause string, functions []string) {
 func (p *process) countLate(late map[string]int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.overdue > 0 {
+		late[Handler] += p.overdue
+	}
 	for _, w := range p.waiting {
-		if p.overdueLocked(w) || p.checks-w.began >= slowAfter {
+		if w.function != Handler && (p.overdueLocked(w) || p.checks-w.began >= slowAfter) {
 			late[w.function]++
 		}
 	}
@@ -291,7 +294,8 @@ func (p *process) receive(text []byte, ask func(*question)) {
 		p.end.cause = cmp.Or(p.end.cause, m.Stray)
 	case m.Stray != "":
 	case m.Beat:
-		p.debugged = m.Debugged
+		p.debugged, p.overdue = m.Debugged, m.Overdue
+		p.forgetAbandonedLocked()
 		select {
 		case p.beats <- struct{}{}:
 		default:
@@ -339,12 +343,8 @@ func (p *process) call(ctx context.Context, c *call) (json.RawMessage, error) {
 		return nil, errTooLate
 	}
 	defer p.forget(id)
-	queue := p.requests
-	if c.public {
-		queue = p.public
-	}
 	select {
-	case queue <- request{ID: id, Function: c.function, Argument: c.argument}:
+	case p.requests <- request{ID: id, Function: c.function, Argument: c.argument}:
 	case <-p.done:
 		return nil, errTooLate
 	case <-ctx.Done():

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
-import { node } from 'overtime/server';
+import { node, server as declare } from 'overtime/server';
 import { cluster, routes } from 'overtime/test';
 import inn, { gold } from './game.ts';
 import server from './server.ts';
@@ -57,4 +57,19 @@ test('routes see who is online', async () => {
   assert.deepEqual([rest.players.map((p) => p.id), rest.next], [['cy'], undefined]);
   await assert.rejects(node.online({ game: 'in' }), { code: 'unknown-game' });
   await assert.rejects(node.online({ limit: 1001 }), { code: 'invalid' });
+});
+
+test('a stream lasts until its client leaves', async () => {
+  let left = false;
+  const echo = declare({
+    handler(request) {
+      request.signal.onabort = () => (left = true);
+      return new Response(request.body);
+    },
+  });
+  const body = new ReadableStream({ start: (controller) => controller.enqueue(Buffer.from('hello')) });
+  const reader = (await routes(echo, cluster(inn)).fetch('/', { method: 'POST', body })).body!.getReader();
+  assert.deepEqual([String((await reader.read()).value), left], ['hello', false]);
+  await reader.cancel();
+  assert.ok(left);
 });

@@ -5,10 +5,13 @@ import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { DeclarationError } from '../runtime/declare.ts';
+import type { Server } from '../server/index.ts';
 import { type Answer, type Link, refusalOf } from '../server/link.ts';
 import { type Channel, openChannel, startThread, writeAll } from './channel.ts';
 import { copierOf } from './copier.ts';
+import { withoutStaleHeaders } from './encodings.ts';
 import { type Callable, declare } from './functions.ts';
+import { Listener } from './http.ts';
 import { Questions } from './questions.ts';
 import { Source } from './source.ts';
 import { urlOf } from './substitute.ts';
@@ -29,6 +32,7 @@ interface Request {
 interface Bundle {
   code: string;
   map: string;
+  secret: string; // of the node's HTTP requests
 }
 
 /** Ends the process after its node. It runs in a thread, since a loop in the author's code may block the main one. */
@@ -81,15 +85,18 @@ function main({ input, output }: Channel): void {
     report: (thrown) => send({ stray: explain(source, thrown) }),
   };
 
-  const load = async ({ code, map }: Bundle): Promise<void> => {
+  const load = async ({ code, map, secret }: Bundle): Promise<void> => {
     try {
       const url = urlOf(path, code);
       source = new Source(url, () => map);
       const exported: unknown = (await import(url)).default;
       const [found, value] = declare(exported, link, (thrown, site) => explain(source, thrown, site));
       functions = found;
-      send({ value });
-      setInterval(() => send({ beat: true, debugged: debuggerURL() !== undefined }), beatEvery);
+      const server = exported as Server;
+      const routes = server.config.handler && new Listener(server, secret, questions, link.report);
+      send({ value, port: await routes?.listen() });
+      const beat = () => send({ beat: true, debugged: debuggerURL() !== undefined, overdue: routes?.overdue() });
+      setInterval(beat, beatEvery);
     } catch (thrown) {
       send({ thrown: explain(source, thrown) });
     }
@@ -114,6 +121,7 @@ function main({ input, output }: Channel): void {
   };
 
   Error.stackTraceLimit = 50; // the author's line may lie below those of a package
+  globalThis.fetch = withoutStaleHeaders(fetch);
   // A terminal or systemd signals all processes, but the node needs this one until its matches have left.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
   process.on('unhandledRejection', link.report);

@@ -6,7 +6,6 @@ import { DeclarationError, Program } from '../runtime/declare.ts';
 import type { Call, Config, Result, Served, Server, Visit, Writes } from '../server/index.ts';
 import { type Link, refusalOf } from '../server/link.ts';
 import { copierOf } from './copier.ts';
-import { route } from './routes.ts';
 
 /** A function that takes and returns JSON values, or a refusal. */
 export interface Callable {
@@ -105,11 +104,8 @@ export function declare(
     if (typeof verify !== 'function') throw new DeclarationError(`signIn.${name} must be a function`, site);
     functions.set(`signIn ${name}`, { site, run: async (token: string, signal) => verify(token, signal) });
   }
-  if (config.handler !== undefined) {
-    if (typeof config.handler !== 'function') {
-      throw new DeclarationError('handler must be a function, such as the fetch of a Hono app', site);
-    }
-    functions.set('handler', { site, run: route(config.handler, fail) });
+  if (config.handler !== undefined && typeof config.handler !== 'function') {
+    throw new DeclarationError('handler must be a function, such as the fetch of a Hono app', site);
   }
   const fields: Record<string, unknown> = { ...config, services: concurrency, signIn: Object.keys(signIn) };
   for (const [name, value] of Object.entries(fields)) {

@@ -187,8 +187,8 @@ export interface Config {
   /**
    * Answers the requests on the players' port that match neither a route of the server nor a file of the page. It runs
    * at most once for each, and returns nothing for a path that it does not know. A refusal or an exception is answered
-   * as by `node.fail`. Bodies are buffered, up to 8 MiB. The request's signal is aborted when its client has gone, or
-   * after 55 s.
+   * as by `node.fail`. Bodies stream, and a request's may have 8 MiB. The request's signal is aborted when its client
+   * has gone, or when the handler has neither read from it nor returned for 55 s.
    */
   handler?: (request: Request, connection: Connection) => Eventually<Response | Refusal | void>;
   /** A function for each service that the game calls; see {@link serve}. */

@@ -4,7 +4,7 @@ import type { Method } from '../game/methods.ts';
 import type { Game } from '../game/rules.ts';
 import type { AnyType } from '../game/types.ts';
 import { copierOf } from '../node/copier.ts';
-import { route } from '../node/routes.ts';
+import { respond } from '../node/routes.ts';
 import type { Caller, Entrant, Server } from '../server/index.ts';
 import { type Answer, problem } from '../server/link.ts';
 import { Refused } from './child.ts';
@@ -57,6 +57,21 @@ class Failed {
   }
 }
 
+/** Returns the body of a response as its client sees it. */
+function download(body: ReadableStream, request: Request, client: AbortController): ReadableStream {
+  const reader = body.getReader();
+  request.signal.addEventListener('abort', () => queueMicrotask(() => void reader.cancel().catch(() => {})));
+  return new ReadableStream({
+    async pull(controller) {
+      const { done, value } = await reader.read();
+      request.signal.throwIfAborted();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: () => client.abort(),
+  });
+}
+
 const saveName = ({ rules: { def } }: Game<unknown>) => def.saves && (def.saveName ?? def.name);
 
 /** The routes of a server, whose node is a cluster. */
@@ -82,23 +97,24 @@ export class Routes {
     });
   }
 
-  /** Returns the handler's response. It throws an exception that a player would get as status 500. */
+  /**
+   * Returns the handler's response, whose body streams. Canceling that aborts the request's signal, as a client does
+   * that goes away. It throws an exception that a player would get as status 500.
+   */
   async fetch(path: string, { as, ...init }: FetchOptions = {}): Promise<Response> {
-    const { config, fail } = this.server;
-    if (!config.handler) throw new TypeError('the server has no handler');
-    const request = new Request(new URL(path, 'http://localhost/'), init);
+    if (!this.server.config.handler) throw new TypeError('the server has no handler');
+    const client = new AbortController();
+    const signal = init.signal ? AbortSignal.any([init.signal, client.signal]) : client.signal;
+    const request = new Request(new URL(path, 'http://localhost/'), { duplex: 'half', ...init, signal });
     if (as) {
       const caller = typeof as === 'string' ? { id: as } : as;
       const token = `Bearer player-${this.callers.size}`;
       this.callers.set(token, { name: caller.id, account: false, stableID: caller.id, ...caller });
       request.headers.set('Authorization', token);
     }
-    const { method, url, signal } = request;
-    const body = Buffer.from(await request.arrayBuffer()).toString('base64');
-    const incoming = { method, url, headers: [...request.headers], body, address: '127.0.0.1' };
-    const outgoing = await route(config.handler, fail)(incoming, signal);
+    const response = await respond(this.server, request, { address: '127.0.0.1' });
     signal.throwIfAborted();
-    return new Response(outgoing!.body ? Buffer.from(outgoing!.body, 'base64') : null, outgoing!);
+    return new Response(response.body && download(response.body, request, client), response);
   }
 
   private answer(method: string, q: Fields): Answer {

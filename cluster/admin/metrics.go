@@ -116,6 +116,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	labelled(put, mAdminRefused, c.audit.counts())
 	put.cluster(&k)
 	put.tickets(k.Tickets)
+	put.topics(&k)
 	labelled(put, mMatches, k.Matches)
 	for game, s := range k.Games {
 		put.game(game, s)

@@ -254,7 +254,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/disk", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "cluster/internal/base/text", "cluster/internal/nodes/place", "game/loop", "netcode", "netcode/token",
 		"game/textfile"}},
 
-	"cluster/internal/matches/host": {own: []string{vocab,
+	"cluster/internal/matches/host": {own: []string{vocab, "cluster/internal/nodes/topics",
 		"cluster/internal/base/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
 		"cluster/internal/nodes/locator", "cluster/internal/matches/replica",
 		"cluster/internal/base/backoff", "cluster/internal/base/names", "cluster/internal/base/rooms",
@@ -461,6 +461,9 @@ var rules = map[string]rule{
 		"cluster/internal/storage/progress/database",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing", "cluster/internal/matches/scheduler",
 		"cluster/internal/players/worlds", "cluster/internal/nodes/member", "game/journal", "game/loop", "netcode", "netcode/token", "game/literals"}},
+	"cluster/internal/nodes/topics": {own: []string{
+		vocab, "cluster/internal/nodes/member", "cluster/internal/nodes/peers", "game", "game/loop",
+	}},
 	"cluster/internal/nodes/upgrade": {own: []string{
 		"cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "game/journal",
 	}},
@@ -480,7 +483,7 @@ var rules = map[string]rule{
 		"cluster/internal/tools/modules",
 		"cluster/internal/matches/outbox", "game/structs",
 		"cluster/internal/base/address",
-		"cluster/internal/players/playerapi", "cluster/internal/players/presence",
+		"cluster/internal/players/playerapi", "cluster/internal/players/presence", "cluster/internal/nodes/topics",
 		"cluster/internal/nodes/identity", "cluster/internal/nodes/locator", "cluster/internal/storage/progress/saves",
 		"cluster/internal/storage/progress", "cluster/internal/base/rooms", "cluster/internal/players/signin", "cluster/internal/storage/store",
 		"cluster/internal/base/listener/autotls", "cluster/internal/base/listener/certificate",

@@ -62,6 +62,7 @@ type Counters struct {
 
 	Reports map[string]uint64 // of players, by outcome: accepted, repeated or evicted
 	Replays ReplayCounters
+	Topics  TopicCounters
 
 	Audit map[string]uint64 // writes of the audit trail to the store, by outcome: stored, failed or dropped
 }
@@ -72,6 +73,14 @@ type ReplayCounters struct {
 	Unchecked int               // replays that may lack a second copy
 	TicksLost uint64            // because too many waited
 	Segments  map[string]uint64 // by outcome
+}
+
+// TopicCounters are the publications that have passed through one node.
+type TopicCounters struct {
+	Keys          int               // that its matches hear
+	Server        map[string]uint64 // of the server's own code: published, or why they were refused
+	Sent, Batches uint64            // to other nodes
+	Dropped       map[string]uint64 // by reason
 }
 
 // ServiceCounters are the calls of one service on one node.

@@ -19,6 +19,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/routing"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/topics"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode"
@@ -34,6 +35,7 @@ type Config struct {
 	Edge    *netcode.Server    // where players come in
 	Keys    *token.Keyring     // that sign their tokens
 	Players *identity.Registry // nil: every player has one id
+	Topics  *topics.Bus        // nil: matches hear nothing, and their publications go nowhere
 	Games   Games
 	Stats   map[string]*loop.Stats // by game
 
@@ -183,6 +185,7 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 		h.cfg.Peers.AwaitClock()
 		cfg.Now = h.cfg.Peers.Now
 	}
+	h.cfg.Topics.Connect(&cfg, first > 0)
 	seats, reserved := h.seats.follow(cfg.ID), &reservations{match: cfg.ID, index: &h.coming}
 	cfg.Awaited, cfg.Coming, cfg.Saving = reserved.awaited, h.coming.follow(cfg.ID), h.saving.follow(cfg.ID)
 	cfg.Ahead = reserved.ahead

@@ -168,6 +168,9 @@ func (t *Tracker) StoreFormat() journal.Format {
 // Format returns the format that matches get when they start or continue.
 func (t *Tracker) Format() journal.Format { return min(t.current().writes(), t.commonFormat()) }
 
+// Known reports whether the node has learned its cluster's format, which takes a moment after its start.
+func (t *Tracker) Known() bool { return t.current().Stage != unknown }
+
 // Admit returns an error for a node of a release before the previous one, and for one that cannot read what this one
 // has been confirmed to write. Either refuses this node in turn, for its wire version.
 func (t *Tracker) Admit(m member.Meta) error {

@@ -66,7 +66,7 @@ var nodeMethods = map[string]nodeMethod{
 	"who": method(who), "create": method(create), "place": method(place), "replayLink": method(replayLink),
 	"lookup": method(lookup), "deleteWorld": method(deleteWorld), "invoke": method(invoke), "give": method(give),
 	"readSave": method(readSave), "updateSave": method(updateSave),
-	"presence": method(presence), "online": method(online),
+	"presence": method(presence), "online": method(online), "publish": method(publish),
 	"addPoints": method(points((*cluster.Node).AddPoints)), "bestPoints": method(points((*cluster.Node).BestPoints)),
 }
 
@@ -201,6 +201,14 @@ func give(ctx context.Context, n *cluster.Node, q struct {
 }) (any, error) {
 	value := q.Type.Read(q.Value).Interface()
 	return nil, cluster.Give(ctx, n, structs.Grant[any]{Name: q.Name}, q.Player, value, q.Key)
+}
+
+func publish(ctx context.Context, n *cluster.Node, q struct {
+	Name, Key string
+	Type      script.Type
+	Value     []byte
+}) (any, error) {
+	return nil, cluster.Publish(ctx, n, structs.Topic[any]{Name: q.Name}, q.Key, q.Type.Read(q.Value).Interface())
 }
 
 type score struct {

@@ -14,5 +14,5 @@ func TestRoutesRunAgainstACluster(t *testing.T) {
 	}
 	check(t, os.Symlink(hono, filepath.Join(f.dir, "node_modules", "hono")))
 	f.copy("inn", "game.ts", "server.ts", "server.test.ts")
-	f.expect(nil, "ok   game.ts\n", "ok   server.test.ts\n", "pass 5")
+	f.expect(nil, "ok   game.ts\n", "ok   server.test.ts\n", "pass 6")
 }

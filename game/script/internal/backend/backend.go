@@ -129,7 +129,7 @@ func (s *Supervisor) start(ctx context.Context) (*process, error) {
 	s.mu.Unlock()
 	s.running.Go(func() {
 		defer context.AfterFunc(ctx, p.stop)()
-		p.run(func(q *question) { s.running.Go(func() { s.answer(p, q) }) })
+		p.run(s.answerer(p))
 		s.noteEnd(p)
 		close(p.done)
 	})

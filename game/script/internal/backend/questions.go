@@ -11,6 +11,27 @@ type question struct {
 	Call   uint64 // that has led to it, or 0; it may have returned
 	Method string
 	Fields json.RawMessage
+
+	Ordered bool // it waits for the answer to the last such question
+}
+
+// answerer returns a function that takes the questions of a process, from one goroutine. It does not block.
+func (s *Supervisor) answerer(p *process) func(*question) {
+	last := make(chan struct{}) // closed when the last ordered question has its answer
+	close(last)
+	return func(q *question) {
+		if !q.Ordered {
+			s.running.Go(func() { s.answer(p, q) })
+			return
+		}
+		before, done := last, make(chan struct{})
+		last = done
+		s.running.Go(func() {
+			defer close(done)
+			<-before
+			s.answer(p, q)
+		})
+	}
 }
 
 // answer runs on a goroutine of its own. It outlasts the call and the process, so that neither interrupts a write.

@@ -79,7 +79,10 @@ func (c *cluster) perform(q *request) (any, error) {
 	case "step":
 		c.Step()
 	case "publish":
-		return nil, c.Publish(q.Key, q.Value)
+		if err := c.Publish(q.Key, q.Value); err != nil {
+			return nil, refusal{err}
+		}
+		return nil, nil
 	case "now":
 		return int64(c.Now()), nil
 	case "setTime":

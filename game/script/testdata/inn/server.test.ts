@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import { node, server as declare } from 'overtime/server';
 import { cluster, routes } from 'overtime/test';
-import inn, { gold } from './game.ts';
+import inn, { gold, News } from './game.ts';
 import server from './server.ts';
 
 test('a potion costs 30 gold', async () => {
@@ -27,6 +27,17 @@ test('a payment arrives once, while the save is in a match', async () => {
   assert.deepEqual(await (await web.fetch('/hero', { as: 'ada' })).json(), { gold: 50, potions: 0 });
   assert.equal((await web.fetch('/shop/potion', { method: 'POST', as: 'ada' })).status, 409);
   await assert.rejects(node.give(gold, 'ada', 7, 'payment-1'), { kind: 'refused', code: 'key-reused' });
+});
+
+test('a route publishes to all worlds', async () => {
+  const c = cluster(inn);
+  const web = routes(server, c);
+  const inns = ['town', 'cellar'].map((name) => c.enter(inn, { id: name }, { name }).sim);
+  c.step();
+  assert.equal((await web.fetch('/bell', { method: 'POST', as: { id: 'ada', name: 'Ada' } })).status, 204);
+  c.step();
+  assert.deepEqual(inns.map((sim) => sim.state.news), ['Ada has rung the bell', 'Ada has rung the bell']);
+  await assert.rejects(node.publish(News.of('k'.repeat(257)), ''), { kind: 'refused', code: 'invalid' });
 });
 
 test('routes create matches, and call into them', async () => {

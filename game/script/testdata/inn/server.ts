@@ -2,7 +2,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
 import { node, refuse, server } from 'overtime/server';
-import { forget, gold, guestbook, Hero } from './game.ts';
+import { forget, gold, guestbook, Hero, News } from './game.ts';
 
 const app = new Hono();
 
@@ -33,6 +33,12 @@ app.get('/online', async (c) => c.json(await node.online({ game: 'inn', after: c
 app.get('/players/:id', async (c) => {
   const { players: [player] } = await node.presence([c.req.param('id')]);
   return c.text(player ? `in ${player.matches[0]!.name}` : 'offline');
+});
+
+app.post('/bell', async (c) => {
+  const who = await node.who(c.req.raw);
+  await node.publish(News.of('all'), `${who.name} has rung the bell`);
+  return c.body(null, 204);
 });
 
 app.post('/payments', async (c) => {

@@ -31,7 +31,8 @@ func TestSimPresence(t *testing.T) {
 		ctx := w.T.Context()
 		w.Grow(3)
 		enter := func(m *simtest.Match, p token.Player) *simtest.Player {
-			p.Match, p.Name, p.Expiry = m.ID, "Mx "+p.ID, time.Now().Add(time.Hour)
+			p.Match, p.Name = m.ID, "Mx "+p.ID
+			p.Expiry = time.Now().Add(time.Hour)
 			signed, err := w.Keys.SignPlayer(p)
 			if err != nil {
 				w.T.Fatal(err)

@@ -97,7 +97,7 @@ func (t *IdleTimer) Tick(s *Sleep, m *host.Match, c *loop.Core, rec *journal.Rec
 	t.until = idleUntil(c)
 	t.idle++
 	switch {
-	case t.until == 0 || slices.ContainsFunc(rec.Events, func(e journal.Event) bool { return !e.Postpones() }):
+	case t.until == 0 || slices.ContainsFunc(rec.Events, isActivity):
 		t.idle = 0
 	case t.idle == 1 && s.ClearUnasked(m.ID()):
 		t.idle = timeout - min(timeout, hz)
@@ -133,6 +133,9 @@ func TurnBased(c *loop.Core) bool { return c.CanSleep() && !c.Header().World }
 // Acted reports whether a tick has events that a player or operator will see confirmed.
 func Acted(rec *journal.Record) bool {
 	return slices.ContainsFunc(rec.Events, func(e journal.Event) bool {
-		return e.Kind != journal.EventSpend && !e.Postpones()
+		return e.Kind != journal.EventSpend && isActivity(e)
 	})
 }
+
+// isActivity is false for a delivery. A busy topic must not keep all that hear it awake, nor make them all write.
+func isActivity(e journal.Event) bool { return e.Kind != journal.EventDelivery && !e.Postpones() }

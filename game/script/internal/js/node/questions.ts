@@ -41,7 +41,7 @@ export class Questions {
     else await new Promise<void>((resolve) => lane.waiting.add(resolve));
     try {
       const id = ++this.lastID;
-      this.send({ question: { id, call, method, fields } });
+      this.send({ question: { id, call, method, fields, ordered: method === 'publish' } });
       const answer = await new Promise<Answer>((resolve) => this.open.set(id, resolve));
       await lane.turn();
       return answer;

@@ -2,6 +2,7 @@ import type { Grant } from '../game/grants.ts';
 import type { Refusal } from '../game/handlers.ts';
 import { stringify } from '../game/json.ts';
 import type { Method } from '../game/methods.ts';
+import type { TopicKey } from '../game/topics.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { type Failure, type Link, linked, type Problem, problem, problemPrefix, refusalOf } from './link.ts';
 
@@ -266,6 +267,18 @@ export const node = {
     if (!grant?.type) throw new TypeError('give takes a kind of grant that is made with grant(...)');
     const { type, write } = linked().copier(grant.type);
     await ask('give', { name: grant.name, player, type, value: write(value, `the value of ${grant.name}`), key });
+  },
+
+  /**
+   * Sends a value to the matches of the whole cluster that hear a key. It does not wait for them, and wakes none. What
+   * one node sends to a key arrives in the order of these calls, each at most once. The error has the code `invalid`
+   * for a value or a key that is too large, and `busy` if the node takes no more for now.
+   */
+  async publish<T>(to: TopicKey<T>, value: NoInfer<T>): Promise<void> {
+    if (!to?.topic?.type) throw new TypeError("publish takes a key of a topic, such as Chat.of('global')");
+    const { name } = to.topic;
+    const { type, write } = linked().copier(to.topic.type);
+    await ask('publish', { name, key: to.key, type, value: write(value, `the publication to topic ${name}`) });
   },
 
   /**

@@ -2,7 +2,8 @@ import { STATUS_CODES } from 'node:http';
 import type { Grant } from '../game/grants.ts';
 import type { Method } from '../game/methods.ts';
 import type { Game } from '../game/rules.ts';
-import type { AnyType } from '../game/types.ts';
+import { topic } from '../game/topics.ts';
+import type { AnyType, Type } from '../game/types.ts';
 import { copierOf } from '../node/copier.ts';
 import { respond } from '../node/routes.ts';
 import type { Caller, Entrant, Server } from '../server/index.ts';
@@ -159,6 +160,8 @@ export class Routes {
         const grant = { name: q.name, type: q.type } as Grant<unknown>;
         return this.once('grant', q, () => cluster.give(grant, q.player, value()));
       }
+      case 'publish':
+        return cluster.publish(topic(q.name, q.type as Type<unknown>).of(q.key!), value());
       case 'addPoints':
       case 'bestPoints': {
         const write = { board: q.board, player: q.player, points: q.points, best: method === 'bestPoints' };

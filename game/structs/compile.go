@@ -26,8 +26,10 @@ type location struct {
 	guard  *guard
 	owner  *ref // of the nearest struct around it that names one
 	team   *ref // likewise
-	viewer *ref // the player field of a struct around it that has no position of its own
 	input  bool // it is, or is in, a field that is tagged input
+
+	viewer  *playerRef // of a player's element around it that has no position of its own
+	variant bool       // it is the pointer of a variant, or its struct, which need not have shown fields
 }
 
 func (at location) member(name, path string, offset uintptr) location {
@@ -109,7 +111,7 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 	if at.input {
 		list = inputMembers(n, list)
 	}
-	if len(list) == 0 {
+	if len(list) == 0 && !at.variant {
 		return nil, worded(at.path,
 			"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n),
 			"no field of "+titleOf(n.typ)+" is shown; add .show('all') to those that players see"+spatialHint(n))
@@ -119,7 +121,11 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 		return nil, err
 	}
 	at.enter(owner, team)
-	if player, _ := role(list, wordPlayer, at); player != nil { // roles has reported any error
+	player, err := findPlayer(list, owner, at)
+	if err != nil {
+		return nil, err
+	}
+	if player != nil {
 		at.viewer = c.addViewpoint(n, player, at, ownElement)
 	}
 	s := &shown{node: n, guard: at.guard}
@@ -134,6 +140,9 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 			if other.name == name {
 				return nil, mistake(inner.path, "another field is also called "+name+" in clients; rename one")
 			}
+		}
+		if inner.variant = m.isVariantOf(n); inner.variant {
+			m.show.words &^= wordPlayer // it is about the struct around the pointer
 		}
 		child, err := c.value(m.node, m.show, inner)
 		if err != nil {

@@ -16,7 +16,7 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 		(extra != wordPlayer || n.kind != reflect.Map || !n.key.isInteger()) {
 		return nil, mistake(at.path, extra.first()+" applies to a single number; move it to that field of the elements")
 	}
-	inner := location{table: tb, path: tb.path, guard: at.guard, owner: at.owner, team: at.team}
+	inner := location{table: tb, path: tb.path, guard: at.guard, owner: at.owner, team: at.team, variant: at.variant}
 	list, err := members(tb.elem, tb.path)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,8 @@ func (c *compiler) container(n *node, t tag, at location) (*shown, error) {
 	}
 	switch {
 	case t.has(wordPlayer):
-		inner.viewer = c.addViewpoint(tb.elem, &ref{depth: tb.depth, kind: n.key.kind, inKey: true}, inner, ownElement)
+		key := &ref{depth: tb.depth, kind: n.key.kind, inKey: true}
+		inner.viewer = c.addViewpoint(tb.elem, &playerRef{number: key}, inner, ownElement)
 	case at.viewer != nil && owner == nil && (n.kind == reflect.Pointer || n.kind == reflect.Struct):
 		inner.viewer = c.addViewpoint(tb.elem, at.viewer, inner, ownPointer)
 	}

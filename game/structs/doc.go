@@ -26,7 +26,8 @@
 //	own       only the owner
 //	team      only the owner's team, or the team that a teamid field names
 //	near      on a list: each element goes to the players near its X and Y; see game.Def.Near
-//	player    this field, or each key of this map, is a player's number, which identifies the element and its owner
+//	player    this field, or each key of this map, is a player's number, which identifies the element and its owner;
+//	          on a pointer: the struct around it is its owner's own element while the pointer is set
 //	id        this field identifies the element, usually from Tick.NewID
 //	owner     this field is the number of the player who owns the struct
 //	teamid    this field is the number of the team that owns the struct

@@ -43,8 +43,9 @@ func (r *rules) extrasOf(state unsafe.Pointer) *extras {
 type script struct {
 	dynamic.Script
 	match   *match
-	input   unsafe.Pointer // memory for one
-	players []uint32       // see seated; nil after a Step or a load
+	input   unsafe.Pointer  // memory for one
+	players []uint32        // see seated; nil after a Step or a load
+	locator dynamic.Locator // of PlayerSave, from its first use
 }
 
 func (s *script) sync() {
@@ -295,7 +296,7 @@ func (h scripted) other() callback {
 		name := strconv.FormatUint(uint64(h.Version), 10)
 		return callback{trigger: onMigration, name: name, migration: &migration{h.Version, run}}
 	case dynamic.Sees:
-		return callback{trigger: onSight, name: nameOf(h.Argument), argument: h.Argument, sees: h.sees}
+		return callback{trigger: onSight, name: h.Name, argument: h.Argument, sees: h.sees}
 	case dynamic.PlayerSave:
 		if h.Convert != nil {
 			registerConverter(h.Argument, h.Convert)
@@ -343,8 +344,12 @@ func (s *script) seated() []uint32 {
 }
 
 func (h scripted) locate(s unsafe.Pointer, player uint32) any {
-	h.rules.extrasOf(s).script.Sync()
-	if save := h.Locate(s, player); save != nil {
+	x := h.rules.extrasOf(s).script
+	x.Sync()
+	if x.locator == nil {
+		x.locator = h.NewLocator()
+	}
+	if save := x.locator(s, player); save != nil {
 		return reflect.NewAt(h.Argument, save).Interface()
 	}
 	return nil

@@ -107,7 +107,7 @@ func (x *exchange) structure(d *decoder, s *schema, p unsafe.Pointer) {
 		x.path = append(append(x.path[:outer], '.'), f.name...)
 		from := d.data
 		d.value(f, unsafe.Add(p, f.offset))
-		if f.target == nil && x.setAside && !s.packs(f.name) {
+		if f.target == nil && x.setAside && !s.packs(f.name) && !f.moving {
 			x.keep(f, from[:len(from)-len(d.data)])
 		}
 	}

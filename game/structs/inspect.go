@@ -119,7 +119,7 @@ func (m *match) Position(player uint32) (x, y float64, ok bool) {
 	at[0].value = m.state
 	for _, v := range m.layout.candidates {
 		v.table.each(at, func() {
-			if !ok && at.number(v.player) == player {
+			if !ok && at.player(v.player) == player {
 				x, y, ok = at.float(v.x), at.float(v.y), true
 			}
 		})

@@ -79,13 +79,29 @@ func (w *writer) key(t *table, parent uint32, index int, to game.Channel) uint32
 	key := local & w.bits.mask()
 	for {
 		id := uint64(to)<<32 | uint64(w.bits.rowID(t.parts[0].kind, key|made))
-		if key != 0 && w.taken.add(id) {
+		if key != 0 && (inBrowser || !t.mixed || !w.isShared(uint32(id))) && w.taken.add(id) {
 			w.take(id)
 			return key | made
 		}
 		w.contest(id)
 		key = (key + collisionStep*w.collide(to, t)) & w.bits.mask()
 	}
+}
+
+// isShared reports whether those who get the rows at hand have one with that id already, from an element with a public
+// kind.
+func (w *writer) isShared(row uint32) bool {
+	var team uint32
+	switch {
+	case w.viewer != 0:
+		team = w.teamOf(w.viewer)
+	case w.view != nil && w.view.seen > 0:
+		team = w.view.Team
+	default:
+		return false
+	}
+	has := func(c game.Channel) bool { return w.taken.has(uint64(c)<<32 | uint64(row)) }
+	return has(game.All) || team != 0 && has(game.Team(team))
 }
 
 // provisionalID reports whether the id of the element that is being visited looks like one that Tick.NewID returns in

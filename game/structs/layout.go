@@ -74,6 +74,9 @@ type table struct {
 
 	viewpoints []*viewpoint
 	sees       seesFunc // nil: the tags alone say who is sent an element
+	public     publicKinds
+	mixed      bool       // it or a table around it has public kinds
+	players    *playerRef // if only the elements with some variants are their owners' own
 
 	leadsToSeen, leadsToRevealed bool // it or a table in it has such a function, or private rows in the overview
 

@@ -129,6 +129,8 @@ type schema struct {
 	listKey  keyPath  // of a container that is or becomes a collection
 	embedded bool     // of a field, in the target
 	kinds    []string // of a target that is a union
+	moves    []move   // likewise
+	moving   bool     // of a field without a target: its value in the union at hand is that of a move
 }
 
 // bind connects a saved type with the type that it is loaded into.
@@ -185,7 +187,7 @@ func (s *schema) bindFields(n *node, path string) error {
 			s.missing = append(s.missing, &n.fields[i])
 		}
 	}
-	return nil
+	return s.bindMoves(path)
 }
 
 // decoder reads from the front of data. After the first error, it reads only zeros.
@@ -347,9 +349,7 @@ func (d *decoder) value(s *schema, p unsafe.Pointer) {
 	case s.kind == reflect.String:
 		*(*string)(p) = string(d.sized())
 	case s.kinds != nil:
-		start := *d
-		d.structure(s, p)
-		start.settleUnion(s, p)
+		d.union(s, p)
 	case s.kind == reflect.Struct:
 		d.structure(s, p)
 	case s.elem == nil:

@@ -131,12 +131,14 @@ func (r *reader) repeatInputs(t *table, elem unsafe.Pointer) {
 func (r *reader) mark(t *table, id uint32) {
 	switch {
 	case t.owner == nil || r.at.number(t.owner) == 0:
-		r.sight.Mine(id)
+		if t.predictsUnowned() {
+			r.sight.Mine(id)
+		}
 	case r.at.number(t.owner) == r.sight.Me:
 		r.sight.Mine(id)
 		own := r.sight.Own
 		own[r.owned], own[len(own)-1] = id, own[r.owned]
-		if t.isBody() {
+		if t.isBody(r.at) {
 			own[r.body], own[r.owned] = id, own[r.body]
 			r.body++
 		}
@@ -146,12 +148,22 @@ func (r *reader) mark(t *table, id uint32) {
 	}
 }
 
-// isBody reports whether the elements of a table with an owner are keyed by player, or are a single part of those.
-func (t *table) isBody() bool {
-	if t.owner.depth == t.depth {
+// predictsUnowned reports whether a predicted table's elements without an owner are predicted. Where players share a
+// table with other things, those count as other players do.
+func (t *table) predictsUnowned() bool { return t.others || !t.hasPlayerVariant() }
+
+// isBody reports whether the element that is being visited in a table with an owner is that player's own element, or a
+// single part of it.
+func (t *table) isBody(at cursor) bool {
+	switch {
+	case t.players != nil:
+		return at.player(t.players) != 0
+	case t.owner == nil: // the root
+		return false
+	case t.owner.depth == t.depth:
 		return t.owner.inKey || t.key != nil && !t.keyIsID
 	}
-	return (t.of.kind == reflect.Struct || t.of.kind == reflect.Pointer) && t.outer.isBody()
+	return (t.of.kind == reflect.Struct || t.of.kind == reflect.Pointer) && t.outer.isBody(at)
 }
 
 // SendPredicted is like [Tick.Send] for a sound or an effect. A predicting client delivers the message as soon as its

@@ -155,12 +155,8 @@ func (r *reader) element(t *table, first *row, slot entry) {
 			r.fill(elem, p.columns, x.values[p.meta:])
 		}
 	}
-	if r.predicted(t) {
-		for _, p := range t.parts {
-			if r.partOf(t, p, first) != nil {
-				r.mark(t, r.bits.rowID(p.kind, first.key))
-			}
-		}
+	if r.predicted(t) && t.players == nil {
+		r.markParts(t, first)
 	}
 	if r.sight != nil {
 		r.repeatInputs(t, elem)
@@ -168,6 +164,17 @@ func (r *reader) element(t *table, first *row, slot entry) {
 	r.noteProvisional(t, first)
 	for _, child := range t.children {
 		r.table(child, elem, first.key)
+	}
+	if r.predicted(t) && t.players != nil { // only now is its variant known
+		r.markParts(t, first)
+	}
+}
+
+func (r *reader) markParts(t *table, first *row) {
+	for _, p := range t.parts {
+		if r.partOf(t, p, first) != nil {
+			r.mark(t, r.bits.rowID(p.kind, first.key))
+		}
 	}
 }
 

@@ -199,7 +199,7 @@ func (t *Tick) lagFor(table *table, player uint32, elem unsafe.Pointer) float64 
 	switch {
 	case owner == player:
 		return 0
-	case owner != 0 && !table.others:
+	case owner != 0 && !table.others, !table.predictsUnowned():
 		return 1
 	}
 	return table.lagAt(elem, t.viewer.origin)

@@ -46,7 +46,8 @@ func (t *table) declareSees(typ reflect.Type, sees seesFunc) (found bool, err er
 			"sees cannot hide a struct that is part of another; make it optional")
 	}
 	if found = t.elem.typ == typ; found {
-		if t.sees = sees; t.hasNear() {
+		t.planPublicKinds()
+		if t.sees = sees; t.hasNear() && t.public.kinds == nil {
 			return false, worded(t.path, "Sees replaces the tag near; remove the tag, and test the distance in Sees",
 				"sees replaces the word near; remove that, and test the distance in sees")
 		}
@@ -93,6 +94,7 @@ func (w *writer) spanSeen(c *container, length int) {
 		c.eachRun(length, span)
 		return
 	}
+	w.spanPublic(c, length)
 	for _, s := range w.seats {
 		w.visits++
 		w.viewer, c.ranking = s.Number, ranking{visit: w.visits}
@@ -104,7 +106,7 @@ func (w *writer) spanSeen(c *container, length int) {
 func (w *writer) spanFor(c *container, length int) {
 	for i := range length {
 		e := c.entry(i)
-		if w.at[c.depth] = e; e.value == nil {
+		if w.at[c.depth] = e; e.value == nil || c.public.has(e.value) {
 			continue
 		}
 		if w.isSeenBy(c.table, w.viewer) {

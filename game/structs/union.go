@@ -111,7 +111,10 @@ func (r *reading) union(t reflect.Type, o jsonObject, path string) jsonObject {
 			with(dynamic.UnknownMember, appendString(nil, kind+" "+string(o.byName[member])))
 	}
 	f, hasFields := t.FieldByName(dynamic.VariantField(kind))
-	if !hasFields || o.byName[variantMember(kind)] != nil {
+	switch nested := o.byName[variantMember(kind)] != nil; {
+	case hasFields && nested && dynamic.HasClasses(t):
+		return moveMembers(t, f.Type.Elem(), o, variantMember(kind))
+	case !hasFields || nested:
 		return o
 	}
 	var own []jsonMember

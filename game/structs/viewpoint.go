@@ -8,10 +8,11 @@ import (
 
 // viewpoint is a position in the state from which a player looks, for interest management.
 type viewpoint struct {
-	table        *table // whose elements have the position
-	player, x, y *ref
-	source       viewSource
-	index        int // in layout.viewpoints
+	table  *table // whose elements have the position
+	player *playerRef
+	x, y   *ref
+	source viewSource
+	index  int // in layout.viewpoints
 }
 
 // viewSource says where a viewpoint is. A higher one takes priority.
@@ -25,7 +26,7 @@ const (
 
 // addViewpoint lets a player look from the position of a value. If the value has none, it returns player, so that the
 // pointers in the value can be searched.
-func (c *compiler) addViewpoint(n *node, player *ref, at location, source viewSource) (unplaced *ref) {
+func (c *compiler) addViewpoint(n *node, player *playerRef, at location, source viewSource) (unplaced *playerRef) {
 	x, y := coordinate(n, wordX, "X", at), coordinate(n, wordY, "Y", at)
 	if x == nil || y == nil {
 		return player
@@ -92,7 +93,7 @@ type eye struct {
 // collectEyes notes the viewpoints in the element that is being visited.
 func (w *writer) collectEyes(t *table) {
 	for _, v := range t.viewpoints {
-		if player := w.at.number(v.player); player != 0 {
+		if player := w.at.player(v.player); player != 0 {
 			w.eyes[v.index] = append(w.eyes[v.index], eye{player, w.at.place(v.x), w.at.place(v.y)})
 		}
 	}
@@ -121,7 +122,7 @@ func (m *match) viewpointOf(player uint32) (p point) {
 		var first point // by position, because maps have no order
 		v.table.each(at, func() {
 			q := point{at.float(v.x), at.float(v.y), true}
-			if at.number(v.player) == player && (!first.known || q.x < first.x || q.x == first.x && q.y < first.y) {
+			if at.player(v.player) == player && (!first.known || q.x < first.x || q.x == first.x && q.y < first.y) {
 				first = q
 			}
 		})

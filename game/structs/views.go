@@ -74,7 +74,7 @@ func (m *match) viewRows(v game.Viewpoint, r *game.Rows) {
 }
 
 func (v *viewPass) visits(t *table) bool {
-	return v.seen > 0 || t.leadsToSeen || v.Overview && t.leadsToRevealed
+	return v.seen > 0 || t.leadsToSeen || t.mixed || v.Overview && t.leadsToRevealed
 }
 
 // audience returns the channel of a part's row, which players get in the channel to.
@@ -96,11 +96,15 @@ func (w *writer) spanViewed(c *container, length int) {
 	seenBy := func(s seat) bool {
 		return (s.Team == v.Team || v.Team == game.AnyTeam) && w.seesPath(c.table, s.Number)
 	}
+	w.spanPublic(c, length)
 	v.seen++
 	c.eachRun(length, func(count int) {
 		for i := range count {
 			e := c.entry(i)
-			if w.at[c.depth] = e; e.value != nil && (v.Overview || slices.ContainsFunc(w.seats, seenBy)) {
+			if w.at[c.depth] = e; e.value == nil || c.public.has(e.value) {
+				continue
+			}
+			if v.Overview || slices.ContainsFunc(w.seats, seenBy) {
 				w.element(c.table, &c.siblings, i, e)
 			}
 		}

@@ -35,6 +35,9 @@ func wireFields(t reflect.Type, path string) (list []wireField, err error) {
 		if isUnion && f.Name == dynamic.UnknownField {
 			continue
 		}
+		if isUnion && dynamic.IsVariantField(f.Name) && !hasShowTags(f.Type.Elem()) {
+			show = tag{} // it only gives the variant a row, and must not send what has no tag
+		}
 		tagged = tagged || show.words != 0 && !(isUnion && f.Name == dynamic.KindField) // which always has a tag
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if name == "-" || !f.IsExported() || isPromoting(f) || !isPromoted(t, f.Index) {
@@ -49,6 +52,12 @@ func wireFields(t reflect.Type, path string) (list []wireField, err error) {
 		list = slices.DeleteFunc(list, func(f wireField) bool { return f.show.words == 0 })
 	}
 	return list, nil
+}
+
+func hasShowTags(t reflect.Type) bool {
+	return slices.ContainsFunc(reflect.VisibleFields(t), func(f reflect.StructField) bool {
+		return tagValue(f.Tag, "show") != ""
+	})
 }
 
 // isPromoting reports whether a field is an embedded struct whose fields count as those of the outer one.

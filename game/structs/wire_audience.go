@@ -81,7 +81,7 @@ func (w wireWriter) inside(v reflect.Value) audience {
 		switch x := v.FieldByIndex(f.index); {
 		case f.show.has(wordTeamID):
 			return a.ownedBy(x, wordTeamID)
-		case f.show.has(wordPlayer|wordOwner) && x.Kind() != reflect.Map:
+		case f.show.has(wordPlayer|wordOwner) && x.Kind() != reflect.Map && x.Kind() != reflect.Pointer:
 			a = a.ownedBy(x, wordPlayer)
 		}
 	}

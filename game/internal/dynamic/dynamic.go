@@ -58,13 +58,13 @@ const (
 	Bots         Role = "bots"         // a uint32
 	Viewpoint    Role = "viewpoint"    // Subject is a Viewer; a game.Viewpoint
 	Sees         Role = "sees"         // see Script.Sees
-	PlayerSave   Role = "playerSave"   // is never run; see Handler.Locate
+	PlayerSave   Role = "playerSave"   // is never run; see Handler.NewLocator
 )
 
 // A Handler describes one function of a game.
 type Handler struct {
 	Role     Role
-	Name     string       // of a command, a method, a transfer, a grant or a topic, or of the service of an Answer
+	Name     string       // of a command, a method, a transfer, a grant, a topic, Sees, or the service of an Answer
 	Argument reflect.Type // nil if the role has none; for Sees and PlayerSave, the struct
 	Reply    reflect.Type // of a Command, a Method or an Answer; may be nil
 	File     string       // that declares it; may be empty
@@ -78,10 +78,13 @@ type Handler struct {
 
 	Defaults unsafe.Pointer // of Settings; an Argument that is never changed
 
-	// Of PlayerSave: Locate returns a player's struct in a state, or nil. Convert is structs.SaveConverter, or nil.
-	Locate  func(state unsafe.Pointer, player uint32) unsafe.Pointer
-	Convert func(save unsafe.Pointer)
+	// Of PlayerSave: NewLocator is called for each match. Convert is structs.SaveConverter, or nil.
+	NewLocator func() Locator
+	Convert    func(save unsafe.Pointer)
 }
+
+// A Locator returns a player's save within a value, or nil. It belongs to one goroutine.
+type Locator func(value unsafe.Pointer, player uint32) unsafe.Pointer
 
 // Service is a structs.Service.
 type Service struct {

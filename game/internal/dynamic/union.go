@@ -20,27 +20,47 @@ const (
 	UnknownMember = "$variant"
 )
 
-// UnknownTag returns the tag of UnknownField in a union with some kinds, which must not have commas or quotes.
-func UnknownTag(kinds []string) reflect.StructTag {
-	return reflect.StructTag(`json:"` + UnknownMember + `,omitempty" kinds:"` + strings.Join(kinds, ",") + `"`)
+// A Hierarchy describes a union of classes, whose common fields are those of their base. Each of its variants has a
+// pointer, even without fields.
+type Hierarchy struct {
+	// Public has the kinds that a Sees handler of the union is not about.
+	Public []string
+}
+
+// UnknownTag returns the tag of UnknownField in a union with some kinds, which must not have commas or quotes. classes
+// may be nil.
+func UnknownTag(kinds []string, classes *Hierarchy) reflect.StructTag {
+	tag := `json:"` + UnknownMember + `,omitempty" kinds:"` + strings.Join(kinds, ",") + `"`
+	if classes != nil {
+		tag += ` classes:"true" public:"` + strings.Join(classes.Public, ",") + `"`
+	}
+	return reflect.StructTag(tag)
 }
 
 // IsUnion reports whether a type is a union.
-func IsUnion(t reflect.Type) bool { return kindsTag(t) != "" }
+func IsUnion(t reflect.Type) bool { return unionTag(t, "kinds") != "" }
+
+// HasClasses reports whether a type is a union with a Hierarchy.
+func HasClasses(t reflect.Type) bool { return unionTag(t, "classes") != "" }
 
 // KindsOf returns the kinds of a union, and nil for any other type.
-func KindsOf(t reflect.Type) []string {
-	if tag := kindsTag(t); tag != "" {
+func KindsOf(t reflect.Type) []string { return unionList(t, "kinds") }
+
+// PublicKindsOf returns Hierarchy.Public of a union, and nil for any other type.
+func PublicKindsOf(t reflect.Type) []string { return unionList(t, "public") }
+
+func unionList(t reflect.Type, key string) []string {
+	if tag := unionTag(t, key); tag != "" {
 		return strings.Split(tag, ",")
 	}
 	return nil
 }
 
-func kindsTag(t reflect.Type) string {
+func unionTag(t reflect.Type, key string) string {
 	if NameOf(t) == t.Name() {
 		return ""
 	}
-	return t.Field(t.NumField() - 1).Tag.Get("kinds")
+	return t.Field(t.NumField() - 1).Tag.Get(key)
 }
 
 // VariantField returns the name of the pointer to a variant: AsFireBall for the kind fire-ball.

@@ -118,6 +118,7 @@ func ArrayOf(elem *Type, length int) *Type {
 func OptionalOf(elem *Type) *Type { return container(reflect.PointerTo(elem.Go), Optional, 1, elem) }
 
 // MapOf returns the type of a map whose keys are integers, strings or enums. Marked values keep their addresses.
+// So does any union of classes, whose saved type would otherwise change with the first class that has a Sees handler.
 func MapOf(key, elem *Type) *Type {
 	if elem.inlinesMarked() {
 		elem = container(reflect.PointerTo(elem.Go), Boxed, elem.least, elem)
@@ -133,7 +134,7 @@ func (t *Type) inlinesMarked() bool {
 			return true
 		}
 	}
-	return t.Marked || t.Kind == Array && t.Elem.inlinesMarked()
+	return t.Marked || t.union != nil && t.union.classes || t.Kind == Array && t.Elem.inlinesMarked()
 }
 
 // StructOf returns the type of a named struct. The names of its fields must be exported, and differ.

@@ -12,13 +12,15 @@ type union struct {
 	kinds         []string
 	variants      []Field // by kind; one without fields has no Type
 	kind, unknown uintptr // the offsets of those strings
+	classes       bool
 }
 
 // UnionOf is StructOf for a union. Its fields are the common ones, an enum for the kind, and the optional variants.
-func UnionOf(name string, fields []Field, marked bool) *Type {
+// classes may be nil.
+func UnionOf(name string, fields []Field, classes *dynamic.Hierarchy, marked bool) *Type {
 	common := slices.IndexFunc(fields, func(f Field) bool { return f.Name == dynamic.KindField })
-	u := &union{kinds: fields[common].Type.Values}
-	unknown := Field{Name: dynamic.UnknownField, Tag: dynamic.UnknownTag(u.kinds), Type: StringOf()}
+	u := &union{kinds: fields[common].Type.Values, classes: classes != nil}
+	unknown := Field{Name: dynamic.UnknownField, Tag: dynamic.UnknownTag(u.kinds, classes), Type: StringOf()}
 	t := newStruct(name, append(slices.Clip(fields), unknown), marked)
 	t.plan(t.Fields[:common])
 	u.kind, u.unknown = t.Fields[common].Offset, t.Fields[len(fields)].Offset
@@ -46,6 +48,9 @@ func (u *union) write(w *Writer, p Pointer) {
 		w.Uint32(otherValue)
 		w.String(*stringAt(p, u.unknown))
 		return
+	}
+	if i < 0 && u.classes { // a client may have the row of the variant before the text of its kind
+		i = slices.IndexFunc(u.variants, func(f Field) bool { return *f.pointerIn(p) != nil })
 	}
 	i = max(i, 0)
 	w.Uint32(uint32(i))

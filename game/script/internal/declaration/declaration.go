@@ -108,6 +108,7 @@ type typeDocument struct {
 	Key, Elem, Length int
 	Values            []string
 	Marked            bool
+	Classes           *dynamic.Hierarchy
 	Fields            []struct {
 		Name string
 		Type int
@@ -245,7 +246,7 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 		fields = append(fields, copying.Field{Name: name, Tag: reflect.StructTag(tag), Type: g.Types[f.Type]})
 	}
 	if t.Kind == "union" {
-		return copying.UnionOf(t.Name, fields, t.Marked), nil
+		return copying.UnionOf(t.Name, fields, t.Classes, t.Marked), nil
 	}
 	return copying.StructOf(t.Name, fields, t.Marked), nil
 }
@@ -279,7 +280,9 @@ func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
 		h.Defaults = h.Argument.New()
 		h.Argument.Read(&copying.Reader{Bytes: d.Defaults}, h.Defaults)
 	case d.Role == dynamic.PlayerSave:
-		h.Locate, err = locator(g.State, h.Argument)
+		h.NewLocator, err = locator(g.State, h.Argument)
+	case d.Role == dynamic.Sees: // two types may have one name
+		h.Name = dynamic.NameOf(h.Argument.Go) + " " + strconv.Itoa(d.Argument)
 	}
 	h.Choose = chooser(h.Argument)
 	if d.Role == dynamic.Answer {

@@ -11,19 +11,19 @@ import (
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 )
 
-// locateFunc returns a player's save within a value, or nil.
-type locateFunc = func(value unsafe.Pointer, player uint32) unsafe.Pointer
+type locateFunc = dynamic.Locator
 
-// locator returns the function that finds a player's save without an engine: it is the struct of its type within the
-// element that has the player's number. The state must have exactly one such place.
-func locator(state, save *copying.Type) (locateFunc, error) {
+// locator makes the functions that find a player's save without an engine: it is the struct of its type within the
+// player's own element. The state must have exactly one such place.
+func locator(state, save *copying.Type) (func() locateFunc, error) {
 	found := placesOf(state, save, false)
 	if len(found) != 1 {
 		return nil, fmt.Errorf("playerSave(%[1]s): the state has %[2]d places for it, and needs one: a field of type "+
-			"%[1]s in the elements of a list with a field that is shown as 'player', or of a map that is",
+			"%[1]s in the elements of a list with a field that is shown as 'player', of a map that is, or "+
+			"in a class that anyOf has with .player()",
 			dynamic.NameOf(save.Go), len(found))
 	}
-	return found[0], nil
+	return func() locateFunc { return placesOf(state, save, false)[0] }, nil
 }
 
 // placesOf returns a function for each place of a save within a type. owned says that a value of it is the player's.
@@ -33,7 +33,12 @@ func placesOf(t, save *copying.Type, owned bool) (found []locateFunc) {
 	}
 	switch t.Kind {
 	case copying.Struct:
+		if players := playerVariants(t); players != nil {
+			return placesInUnion(t, players, save)
+		}
 		return placesInStruct(t, save, owned)
+	case copying.Map:
+		return placesInEntities(t, save)
 	case copying.Optional, copying.Boxed:
 		for _, inner := range placesOf(t.Elem, save, owned) {
 			found = append(found, func(p unsafe.Pointer, player uint32) unsafe.Pointer {
@@ -59,11 +64,11 @@ func placesOf(t, save *copying.Type, owned bool) (found []locateFunc) {
 
 func placesInStruct(t, save *copying.Type, owned bool) (found []locateFunc) {
 	number := slices.IndexFunc(t.Fields, func(f copying.Field) bool {
-		return isPlayer(f) && f.Type.Go.Kind() == reflect.Uint32
+		return shows(f, "player") && f.Type.Go.Kind() == reflect.Uint32
 	})
 	for _, f := range t.Fields {
 		places := placesOf(f.Type, save, owned || number >= 0)
-		if f.Type.Kind == copying.Map && isPlayer(f) && f.Type.Key.Go.Kind() == reflect.Uint32 {
+		if f.Type.Kind == copying.Map && shows(f, "player") && f.Type.Key.Go.Kind() == reflect.Uint32 {
 			places = placesInMap(f.Type, save)
 		}
 		for _, inner := range places {
@@ -94,8 +99,98 @@ func placesInMap(t, save *copying.Type) (found []locateFunc) {
 	return found
 }
 
-func isPlayer(f copying.Field) bool {
+// playerVariants returns the pointers of a union that make it its owner's own element.
+func playerVariants(t *copying.Type) (players []copying.Field) {
+	for _, f := range t.Fields {
+		if dynamic.HasClasses(t.Go) && dynamic.IsVariantField(f.Name) && shows(f, "player") {
+			players = append(players, f)
+		}
+	}
+	return players
+}
+
+// playerOf returns a function for the player whose own element a union is, or 0. anyOf has checked the owner's type.
+func playerOf(t *copying.Type, players []copying.Field) func(unsafe.Pointer) uint32 {
+	owner := t.Fields[slices.IndexFunc(t.Fields, func(f copying.Field) bool { return shows(f, "owner") })].Offset
+	return func(p unsafe.Pointer) uint32 {
+		for i := range players {
+			if *(*unsafe.Pointer)(unsafe.Add(p, players[i].Offset)) != nil {
+				return *(*uint32)(unsafe.Add(p, owner))
+			}
+		}
+		return 0
+	}
+}
+
+// placesInUnion is placesOf for a union with variants for players. Those exclude each other, so they share a place.
+func placesInUnion(t *copying.Type, players []copying.Field, save *copying.Type) (found []locateFunc) {
+	var places, shared [][]locateFunc // each with its alternatives
+	for _, f := range t.Fields {
+		isVariant := dynamic.IsVariantField(f.Name)
+		if isVariant && !shows(f, "player") {
+			continue
+		}
+		for i, inner := range placesOf(f.Type, save, true) {
+			inField := func(p unsafe.Pointer, player uint32) unsafe.Pointer { return inner(unsafe.Add(p, f.Offset), player) }
+			switch {
+			case !isVariant:
+				places = append(places, []locateFunc{inField})
+			case i == len(shared):
+				shared = append(shared, []locateFunc{inField})
+			default:
+				shared[i] = append(shared[i], inField)
+			}
+		}
+	}
+	ownerOf := playerOf(t, players)
+	for _, alternatives := range append(places, shared...) {
+		found = append(found, func(p unsafe.Pointer, player uint32) (at unsafe.Pointer) {
+			for i := 0; i < len(alternatives) && at == nil && ownerOf(p) == player; i++ {
+				at = alternatives[i](p, player)
+			}
+			return at
+		})
+	}
+	return found
+}
+
+// placesInEntities is placesOf for a map of such unions, in which a player's lowest key counts. It is searched once
+// for all players. No map changes its entries in place: each copy from an engine, and each load, makes a new one.
+func placesInEntities(t, save *copying.Type) (found []locateFunc) {
+	if t.Elem.Kind != copying.Boxed && t.Elem.Kind != copying.Optional {
+		return nil
+	}
+	union := t.Elem.Elem
+	players := playerVariants(union)
+	if players == nil {
+		return nil
+	}
+	ownerOf := playerOf(union, players)
+	for _, inner := range placesInUnion(union, players, save) {
+		var searched unsafe.Pointer // the map, whose address cannot be reused while it is here
+		saves := map[uint32]unsafe.Pointer{}
+		note := func(_, elem copying.Pointer) {
+			if elem = *(*unsafe.Pointer)(elem); elem == nil {
+				return
+			}
+			if player := ownerOf(elem); player != 0 && saves[player] == nil {
+				saves[player] = inner(elem, player)
+			}
+		}
+		found = append(found, func(p unsafe.Pointer, player uint32) unsafe.Pointer {
+			if now := *(*unsafe.Pointer)(p); now != searched {
+				searched = now
+				clear(saves)
+				t.Each(p, note)
+			}
+			return saves[player]
+		})
+	}
+	return found
+}
+
+func shows(f copying.Field, want string) bool {
 	return slices.ContainsFunc(strings.Split(f.Tag.Get("show"), ","), func(word string) bool {
-		return strings.TrimSpace(word) == "player"
+		return strings.TrimSpace(word) == want
 	})
 }

@@ -3,6 +3,7 @@ package logic
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 	"unsafe"
@@ -300,7 +301,7 @@ type sights struct {
 
 // element has its type, since a struct has the address of its first field.
 type element struct {
-	typ *copying.Type
+	typ reflect.Type
 	at  unsafe.Pointer
 }
 
@@ -310,7 +311,7 @@ func (s *script) Sees(handler int, players []uint32, player uint32, at unsafe.Po
 		s.known.sights = s.askSights(players)
 	}
 	v := s.known.sights
-	i, found := v.index[element{s.Handlers[handler].Argument, at}]
+	i, found := v.index[element{s.Handlers[handler].Argument.Go, at}]
 	k, seated := slices.BinarySearch(v.players, player)
 	return found && seated && v.seen[i*len(v.players)+k] != 0
 }
@@ -327,7 +328,7 @@ func (s *script) askSights(players []uint32) *sights {
 	writeNumbers(w, players)
 	count := 0
 	w.Visit = func(t *copying.Type, at unsafe.Pointer) {
-		v.index[element{t, at}] = count
+		v.index[element{t.Go, at}] = count
 		count++
 	}
 	x.writeState(s.state)

@@ -17,6 +17,15 @@ func TestClassesUnionsAndCollections(t *testing.T) {
 	f.expect(nil, "ok   game.ts\n", "ok   manual.test.ts\n", "pass 3")
 }
 
+func TestOneContainerOfEntities(t *testing.T) {
+	skipIfShort(t)
+	f := newFolder(t)
+	f.o.Ticks = 60
+	f.copy("twins", "cellar.ts", "cellar.test.ts")
+	f.write("game.ts", `export { default } from './cellar.ts';`)
+	f.expect(nil, "ok   game.ts\n", "ok   cellar.test.ts\n", "pass 4")
+}
+
 func TestPhysicsAndALevelFromAFile(t *testing.T) {
 	skipIfShort(t)
 	f := newFolder(t)

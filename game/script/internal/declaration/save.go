@@ -131,7 +131,9 @@ func placesInUnion(t *copying.Type, players []copying.Field, save *copying.Type)
 			continue
 		}
 		for i, inner := range placesOf(f.Type, save, true) {
-			inField := func(p unsafe.Pointer, player uint32) unsafe.Pointer { return inner(unsafe.Add(p, f.Offset), player) }
+			inField := func(p unsafe.Pointer, player uint32) unsafe.Pointer {
+				return inner(unsafe.Add(p, f.Offset), player)
+			}
 			switch {
 			case !isVariant:
 				places = append(places, []locateFunc{inField})

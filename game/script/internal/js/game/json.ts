@@ -41,20 +41,25 @@ export function fromText(text: string): unknown {
   }
 }
 
-const hasJSON = ({ kind, elem, fields = [] }: Shape): boolean =>
-  kind === 'json' || (!!elem && hasJSON(elem)) || fields.some(([, type]) => hasJSON(type.shape));
+const differsAsSent = ({ kind, kindOf, elem, fields = [] }: Shape): boolean =>
+  kind === 'json' || !!kindOf || (!!elem && differsAsSent(elem)) || fields.some(([, f]) => differsAsSent(f.shape));
 
-/** Returns a value, which may lack fields, with the text of each `json` in it, as a client sends that. @internal */
+/**
+ * Returns a value, which may lack fields, as a client sends it: with the text of each `json`, and the kind of each
+ * element of an `anyOf`. @internal
+ */
 export function withTexts(shape: Shape | undefined, value: unknown, name = 'the value'): unknown {
-  if (!shape || value === undefined || !hasJSON(shape)) return value;
+  if (!shape || value === undefined || !differsAsSent(shape)) return value;
   if (shape.kind === 'json') return toText(value, name);
   if (typeof value !== 'object' || value === null) return value;
   if (shape.kind === 'optional') return withTexts(shape.elem, value, name);
   if (Array.isArray(value)) return value.map((element) => withTexts(shape.elem, element, name));
   const { variants } = shape;
+  const kind = shape.kindOf?.(value);
+  if (kind) value = { ...value, kind };
   const { fields } = variants?.get((value as Members)['kind'] as string) ?? variants?.values().next().value ?? shape;
   const inner = (key: string) => shape.elem ?? fields?.find(([field]) => field === key)?.[1].shape;
-  const entries: [string, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
+  const entries: [string, unknown][] = value instanceof Map ? [...value] : Object.entries(value as object);
   return Object.fromEntries(entries.map(([key, v]) => [key, withTexts(inner(key), v, `${shape.name}.${key}`)]));
 }
 

@@ -30,6 +30,7 @@ interface Container {
   readonly id: string | undefined;
   /** If only some of its elements have the target's type, these are their kinds. */
   readonly kinds: ReadonlySet<unknown> | undefined;
+  readonly kindOf: Shape['kindOf'];
   readonly class: Function | undefined;
 }
 
@@ -90,14 +91,15 @@ export class Referent {
     const [id, type] = shownAs('id') ?? shownAs('player') ?? [];
     if (!key && !type) throw new TypeError(`the elements of ${name} need a field that is shown as 'id' or 'player'`);
     const kinds = fitting.length < variants.length ? new Set(fitting.map(([fits]) => fits)) : undefined;
-    return { key: key ?? type!.shape, id, kinds, class: target.class };
+    return { key: key ?? type!.shape, id, kinds, kindOf: elem!.kindOf, class: target.class };
   }
 
   #find({ root, state }: Scope, key: unknown, expecting: boolean): Members | undefined {
-    const { id, kinds, class: of } = this.containerIn(root);
+    const { id, kinds, kindOf, class: of } = this.containerIn(root);
     const all = (state as Members)[this.#name] as Members[] | Map<unknown, Members>;
     const element = Array.isArray(all) ? elementOf(all, id!, key, expecting) : all.get(key);
-    return !kinds || kinds.has(element?.['kind']) || (of && element instanceof of) ? element : undefined;
+    if (!kinds || !element || (of && element instanceof of)) return element;
+    return kinds.has(kindOf ? kindOf(element) : element['kind']) ? element : undefined;
   }
 
   /** Returns the key of an element that is in the container. A copy, as from `t.saw`, counts if it has an id. */

@@ -13,9 +13,11 @@ export interface Shape {
   readonly fields?: readonly (readonly [name: string, type: AnyType])[];
   /** The values of a union as handlers have them, by kind. @internal */
   readonly variants?: ReadonlyMap<string, Shape>;
+  /** Of an `anyOf`, whose values have no `kind`. It returns `undefined` for any other object. @internal */
+  kindOf?(value: object): string | undefined;
   /** That extends a struct. @internal */
   readonly class?: Function | undefined;
-  /** Of the type on which `extend` was called. Its fields are the first of this struct. @internal */
+  /** Of the type on which `extend` was called, or the base of an `anyOf`. Its fields come first here. @internal */
   readonly base?: Shape | undefined;
   /** Of a `ref`. @internal */
   readonly referent?: Referent;
@@ -77,11 +79,28 @@ export interface Extensible {
     this: Self,
     name: string,
     fields: F,
-  ): Self extends (fields?: never) => unknown ? Struct<Of<Self> & Values<F>> : Subclass<Self, F>;
+  ): (Self extends (fields?: never) => unknown ? Struct<Of<Self> & Values<F>> : Subclass<Self, F>) & Descendant<Self>;
+  /** For `anyOf`: an instance of this class is the own element of the player in its `'owner'` field. */
+  player<Self>(this: Self): PlayerClass<Self>;
+}
+
+/** A type that was made by extending `Base`. */
+export interface Descendant<Base> {
+  /** For the compiler: the instances of all types that it extends. */
+  readonly ancestors: Of<Base> | Ancestors<Base>;
+}
+
+/** The instances of all types that `C` extends. */
+export type Ancestors<C> = C extends { readonly ancestors: infer A } ? A : never;
+
+/** What `player()` returns for the class `C`. */
+export interface PlayerClass<C> {
+  /** For the server. */
+  readonly playerClass: C;
 }
 
 /** The class `Base` with the further fields `F`. */
-export type Subclass<Base, F> = Omit<Base, 'prototype'> & Constructor<Of<Base> & Values<F>, Base, F>;
+export type Subclass<Base, F> = Omit<Base, 'prototype' | 'ancestors'> & Constructor<Of<Base> & Values<F>, Base, F>;
 
 /** Is the constructor of `Base`. If that takes some of its fields, as a struct's does, it takes those of `F` too. */
 export interface Constructor<T, Base, F> {
@@ -230,7 +249,7 @@ function structType(name: string, fields: FieldList, base?: Shape): AnyType {
   }
   Base.prototype = Object.prototype;
   const plain = structShape(name, fields, undefined, base);
-  return withShapes(Object.assign(Base, { tags: {}, extend }, tagMethods), plain);
+  return withShapes(Object.assign(Base, { tags: {}, extend, player }, tagMethods), plain);
 }
 
 /** Gives a struct its shape, and each class that extends it one of its own. */
@@ -252,6 +271,10 @@ function extend(this: AnyType & (new () => object), name: string, more: Record<s
   if (!base.class) return structType(name, fields, base);
   const subclass = Object.defineProperties(class extends this {}, { name: { value: name }, [extension]: {} });
   return withShapes(subclass, structShape(name, fields, subclass, base));
+}
+
+function player(this: AnyType): PlayerClass<AnyType> {
+  return { playerClass: this };
 }
 
 /** The argument of a command that needs none. */

@@ -1,7 +1,8 @@
 import {
-  type AnyType, oneOf, optional, type Shape, shapeOf, string, struct, type Type, type Values,
+  type Ancestors, type AnyType, type Of, oneOf, optional, type PlayerClass, type Shape, shapeOf, string, struct,
+  type Type, type Values,
 } from './types.ts';
-import { factory, structShape } from './values.ts';
+import { factory, isShownAs, lineageOf, structShape } from './values.ts';
 
 /** A value of a union with the common fields `C` and the variants `V`. */
 export type Variants<C, V> =
@@ -86,4 +87,77 @@ export function union<C extends Record<string, AnyType>, V extends Record<string
     return variant.make(given);
   };
   return factory({ kind: 'union', name, fields, variants: flat, make }) as never;
+}
+
+/** An element of an `anyOf` with the classes `C`: an instance of one of those, or of their base. */
+export type Instances<C> = Of<C> | NearestOf<CommonAncestors<Ancestors<C>, Of<C>>>;
+
+type CommonAncestors<A, All> = A extends All ? never : [All] extends [A] ? A : never;
+
+type NearestOf<A, All = A> = A extends unknown ? ([NotExtendedBy<A, All>] extends [never] ? A : never) : never;
+
+type NotExtendedBy<A, All> = All extends unknown ? (A extends All ? never : All) : never;
+
+/** The class of an argument of `anyOf`. */
+export type ClassOf<X> = X extends PlayerClass<infer C> ? C : X;
+
+function classShape(declared: AnyType | PlayerClass<AnyType>, i: number): Shape {
+  const where = `argument ${i + 1} of anyOf`;
+  const shape = shapeOf((declared as Partial<PlayerClass<AnyType>> | undefined)?.playerClass ?? declared, where);
+  if (!shape.class) throw new TypeError(`${where} is no class; write class Rat extends Entity.extend('Rat', {}) {}`);
+  if (shape.name === 'unknown') throw new TypeError(`${where}: the name unknown stands for classes of other versions`);
+  return shape;
+}
+
+/** Returns the nearest type that some classes extend. If possible, it is none of them, for it stands for others too. */
+function baseOf(classes: Shape[]): Shape {
+  let common = lineageOf(classes[0]!);
+  for (const shape of classes) {
+    common = common.filter((ancestor) => lineageOf(shape).includes(ancestor));
+    if (common.length === 0) throw new TypeError(`anyOf: ${classes[0]!.name} and ${shape.name} extend no common base`);
+  }
+  return common.find((ancestor) => classes.every(({ name }) => name !== ancestor.name)) ?? common[0]!;
+}
+
+/**
+ * An instance of one of several classes that extend one base, for a container of different entities:
+ *
+ *     entities: map(uint32, anyOf(Hero.player(), Rat)).show('all')
+ *
+ * It is a {@link union} whose common fields are those of the base, and whose kinds are the names of the classes.
+ * Handlers tell them apart with `instanceof`, and clients by `kind`. An element of a class that only another version of
+ * the game has is an instance of the base.
+ */
+export function anyOf<C extends (AnyType | PlayerClass<AnyType>)[]>(...listed: C): Type<Instances<ClassOf<C[number]>>> {
+  const classes = listed.map(classShape);
+  const [first, ...others] = classes.map(({ name }) => name);
+  if (first === undefined) throw new TypeError('anyOf takes classes, as in anyOf(Hero.player(), Rat)');
+  const base = baseOf(classes);
+  const common = base.fields!;
+  const hasOwner = common.some(([, field]) => field.shape.kind === 'uint32' && isShownAs(field, 'owner'));
+  const variants = new Map<string, Shape>();
+  const pointers = classes.map((shape, i) => {
+    const { name, fields = [] } = shape;
+    const isPlayer = 'playerClass' in listed[i]!;
+    if (variants.has(name)) throw new TypeError(`two classes of anyOf are called ${name}; name one with extend`);
+    if (isPlayer && !hasOwner) {
+      throw new TypeError(`${name}.player() needs a field like owner: uint32.show('owner') in ${base.name}`);
+    }
+    if (fields.some(([key]) => key.toLowerCase() === 'kind')) {
+      throw new TypeError(`${name}.kind: clients get the name of the class under that name; rename the field`);
+    }
+    checkNames(base.name, name, fields);
+    variants.set(name, shape);
+    const own = factory(structShape(name, fields.slice(common.length)));
+    return [`as${pascal(name)}`, optional(own).show(isPlayer ? 'player' : 'all')] as const;
+  });
+  variants.set('unknown', structShape(base.name, [...common, ['$variant', string]], base.class));
+  const kinds = new Map<unknown, string>(classes.map((shape) => [shape.class!.prototype, shape.name]));
+  const basePrototype: unknown = (base.class ?? Object).prototype;
+  const kindOf = (value: object): string | undefined => {
+    const prototype: unknown = Object.getPrototypeOf(value);
+    return prototype === basePrototype && '$variant' in value ? 'unknown' : kinds.get(prototype);
+  };
+  const fields = [...common, ['kind', oneOf(first, ...others).show('all')] as const, ...pointers];
+  return factory({ kind: 'union', name: base.name, fields, variants, base, kindOf, make: classes[0]!.make });
 }

@@ -75,12 +75,23 @@ export function structShape(name: string, fields: FieldList, of?: Shape['class']
 export function checkInstance({ name, fields, class: of }: Shape, value: object): void {
   if (!(value instanceof of!)) return;
   if (Object.getPrototypeOf(value) !== of!.prototype) {
-    throw new TypeError(`an instance of ${value.constructor.name} would come back as a plain ${name}; use a union`);
+    throw new TypeError(`an instance of ${value.constructor.name} would come back as a plain ${name}; use anyOf`);
   }
   for (const key in value) {
     if (fields!.some(([declared]) => declared === key)) continue;
     throw new TypeError(notDeclared(name, key));
   }
+}
+
+/** Returns a shape, and those of all that it extends, the nearest first. @internal */
+export function lineageOf(shape: Shape): Shape[] {
+  const parent = shape.class ? (Object.getPrototypeOf(shape.class) as AnyType).shape : shape.base;
+  return parent ? [shape, ...lineageOf(parent)] : [shape];
+}
+
+/** Returns the shape that a value of a union has. @internal */
+export function variantShape({ variants, kindOf }: Shape, value: object): Shape | undefined {
+  return variants?.get((kindOf ? kindOf(value) : (value as Members)['kind']) as string);
 }
 
 /** Reports whether a field's `show` has a word. @internal */
@@ -107,7 +118,7 @@ export function copyOf(shape: Shape, value: unknown): unknown {
       return copy;
     }
     case 'union': {
-      const variant = shape.variants!.get((value as Members)['kind'] as string);
+      const variant = variantShape(shape, value);
       return variant ? copyOf(variant, value) : value;
     }
     case 'optional':

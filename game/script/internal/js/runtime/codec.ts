@@ -94,6 +94,12 @@ function misfit(name: string, value: unknown, type: string): never {
   throw new TypeError(`${name} is ${shown}, which does not fit ${type}`);
 }
 
+function unlisted({ variants }: Shape, name: string, value: object): never {
+  const found = value.constructor === Object ? 'a plain object' : `an instance of ${value.constructor?.name}`;
+  const classes = [...variants!.keys()].slice(0, -1);
+  throw new TypeError(`${name} is ${found}, which does not fit anyOf(${classes.join(', ')})`);
+}
+
 function titleOf(shape: Shape): string {
   if (shape.values) return `oneOf(${shape.values.map((value) => quote(value)).join(', ')})`;
   return shape.length ? `an array of ${shape.length}` : `its type ${shape.name}`;
@@ -139,6 +145,9 @@ class Compiler {
   private read = (shape: Shape): string => `read${this.indexOf(shape)}(r)`;
   private write = (shape: Shape, v: string, name: string): string => `write${this.indexOf(shape)}(w, ${v}, ${name});`;
 
+  /** Returns an expression for the kind of the union `v`. */
+  private kind = (shape: Shape): string => (shape.kindOf ? `shapes[${this.indexOf(shape)}].kindOf(v)` : 'v.kind');
+
   private check(shape: Shape, fits: string, v = 'v', name = 'name'): string {
     return `if (!(${fits})) misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
   }
@@ -169,7 +178,7 @@ class Compiler {
         return `return ${ofFields(shape)};`;
       case 'union': {
         const cases = [...shape.variants!].map(([kind, its]) => `case ${quote(kind)}: return ${ofFields(its)};`);
-        return `switch (v.kind) { ${cases.join('\n')} } return false;`;
+        return `switch (${this.kind(shape)}) { ${cases.join('\n')} } return false;`;
       }
       case 'optional':
         return `const x = v; return x == null || ${element};`;
@@ -339,21 +348,25 @@ class Compiler {
     const writes: string[] = [];
     for (const [i, [kind, variant]] of [...shape.variants!].entries()) {
       const known = kind !== 'unknown';
-      const fields = variant.fields!.slice(count + 1);
-      const { begin, values, write } = this.part(shape.name, fields, 'own');
-      const [make, check] = this.object(variant, [...variables, quote(kind), ...values]);
+      const named = shape.kindOf ? [] : [quote(kind)];
+      const fields = variant.fields!.slice(count + named.length);
+      const { begin, values, write } = this.part(variant.name, fields, 'own');
+      const [make, check] = this.object(variant, [...variables, ...named, ...values]);
       const [before, after] = this.visit(known && fields.length > 0 ? structs.shift() : undefined, 'inner');
       const index = known ? i : otherValue;
       reads.push(`case ${index}: { ${begin} ${before} value = ${make}; ${after} break; }`);
       writes.push(`case ${quote(kind)}: { ${check} w.uint32(${index}); ${write} return; }`);
     }
     const [before, after] = this.visit(shape, 'found');
+    const otherwise = shape.kindOf
+      ? `unlisted(shapes[${this.indexOf(shape)}], name, v);`
+      : `misfit(${quote(`${shape.name}.kind`)}, v.kind, ${quote(titleOf(shape.fields![count]![1].shape))});`;
     return [
       `const view = r.view; ${common.begin} ${before}
       ${common.values.map((value, i) => `const ${variables[i]} = ${value};`).join(' ')}
       let value; switch (r.uint32()) { ${reads.join('\n')} } ${after} return value;`,
-      `${this.check(shape, isObject)} ${common.write} switch (v.kind) { ${writes.join('\n')} }
-      misfit(${quote(`${shape.name}.kind`)}, v.kind, ${quote(titleOf(shape.fields![count]![1].shape))});`,
+      `${this.check(shape, isObject)} ${common.write} switch (${this.kind(shape)}) { ${writes.join('\n')} }
+      ${otherwise}`,
     ];
   }
 
@@ -397,7 +410,9 @@ export function compile(
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];
   const { classes, references } = compiler;
-  const tools = { checkInstance, convert, unclamped, sorted, fromText, toText, classes, collections, references };
+  const tools = {
+    checkInstance, convert, unclamped, unlisted, sorted, fromText, toText, shapes, classes, collections, references,
+  };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
     ${[...classes.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}
     return [${codecs.join()}]; };`)(misfit, hooks)(tools);

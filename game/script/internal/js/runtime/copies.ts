@@ -4,6 +4,7 @@
 import type { Key } from '../game/changes.ts';
 import type { Watcher } from '../game/overlay.ts';
 import type { Shape } from '../game/types.ts';
+import { variantShape } from '../game/values.ts';
 
 /** Up to so many values, the reads of one handler are noted. */
 const maxNoted = 1 << 20;
@@ -112,7 +113,7 @@ export class Copies implements Watcher {
   private note(shape: Shape, value: unknown): void {
     if (!isObject(value)) return;
     const { noted } = this;
-    const { kind, elem, fields = [] } = shape.variants?.get((value as Members)['kind'] as string) ?? shape;
+    const { kind, elem, fields = [] } = (shape.variants && variantShape(shape, value)) ?? shape;
     if (kind === 'optional') return this.note(elem!, value);
     const start = noted.push(value, 0);
     if (Array.isArray(value)) for (let i = 0; i < value.length; i++) noted.push(value[i]);

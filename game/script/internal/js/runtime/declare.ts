@@ -12,6 +12,7 @@ import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { type Reader, Writer } from './buffer.ts';
 import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
 import { readRuns } from './collection.ts';
+import { ShownTypes } from './hierarchy.ts';
 import { Numbers } from './numbers.ts';
 import { protocol } from './protocol.ts';
 import { problemOf, referencesIn, storedShape } from './references.ts';
@@ -130,6 +131,7 @@ export class Program {
   readonly bots: Declared | undefined;
   readonly codecs: Codec[];
   readonly hooks: Hooks = { numbers: Numbers.Exact };
+  readonly shown: ShownTypes;
 
   private readonly shapes: (Shape | undefined)[] = [undefined];
   private readonly indexes = new Map<Shape, number>();
@@ -142,7 +144,8 @@ export class Program {
   ) {
     const { state, rules, site } = game;
     this.root = state.shape;
-    this.handlers = handlersOf(game);
+    this.shown = new ShownTypes(shapeOf(state, 'the state'));
+    this.handlers = this.shown.seeing(handlersOf(game));
     this.services = distinct('services', [...this.handlers.map((h) => h.service), ...(rules.services ?? [])], site);
     this.transfers = distinct('transfers', [...this.handlers.map((h) => h.transfer), ...(rules.transfers ?? [])], site);
     this.grants = distinct('grants', [...this.handlers.map((h) => h.grant), ...(rules.grants ?? [])], site);
@@ -153,7 +156,7 @@ export class Program {
       state,
       ...(rules.result ? [rules.result] : []),
       ...(rules.messages ?? []),
-      ...(rules.reveal ?? []),
+      ...this.revealed(),
       ...this.handlers.flatMap((h) => [h.argument ?? [], h.reply ?? []].flat()),
       ...this.services.flatMap((s) => [s.request, s.reply]),
       ...[...this.transfers, ...this.grants, ...this.topics].map((kind) => kind.type),
@@ -169,9 +172,9 @@ export class Program {
 
   /** `used` has a type once for each use. Only the uses that stay within a match may have references. */
   private checkReferences(used: Shape[]): void {
-    const { state, rules } = this.game;
+    const { state } = this.game;
     const staying = this.handlers.filter((h) => h.role === 'sees' || h.role === 'timer').map((h) => h.argument!);
-    for (const { shape } of [state, ...(rules.reveal ?? []), ...staying]) used.splice(used.indexOf(shape), 1);
+    for (const { shape } of [state, ...this.revealed(), ...staying]) used.splice(used.indexOf(shape), 1);
     for (const shape of used) {
       const [found] = referencesIn(shape);
       if (!found) continue;
@@ -190,6 +193,10 @@ export class Program {
   /** Runs what may use `current` or a reference. */
   within<T>(state: unknown, tick: Tick | undefined, run: () => T): T {
     return this.game.within!({ root: this.root, state, tick }, run);
+  }
+
+  private revealed(): AnyType[] {
+    return (this.game.rules.reveal ?? []).flatMap((type) => this.shown.revealed(type));
   }
 
   private add(shape: Shape | undefined): void {
@@ -255,7 +262,7 @@ export class Program {
       state: index(state),
       result: index(rules.result),
       messages: rules.messages?.map(index),
-      reveal: rules.reveal?.map(index),
+      reveal: this.revealed().map(index),
       services: this.services.map((s) => ({ ...s, request: index(s.request), reply: index(s.reply) })),
       transfers: this.transfers.map(({ name, type }) => ({ name, hasData: type.shape.fields?.length !== 0 })),
       grants: this.grants.map(({ name }) => name),
@@ -263,6 +270,7 @@ export class Program {
         ...shape,
         kind: shape?.kind === 'set' ? 'list' : shape?.kind,
         base: undefined,
+        classes: shape?.kindOf && { public: this.shown.publicKinds.get(shape) },
         key: inner(shape?.key),
         elem: inner(shape?.elem),
         marked: shape && this.marked.has(shape),

@@ -155,8 +155,9 @@ export class RunningTick implements Tick, Sender {
 
   saw<T>(player: number, type: Type<T>, element: T): T;
   saw<T>(player: number, type: Type<T>, elements: readonly T[]): T[];
-  saw(player: number, type: AnyType, seen: unknown): unknown {
+  saw(player: number, named: AnyType, seen: unknown): unknown {
     const link = this.#link;
+    const type = link.program.shown.holding(named);
     const index = link.program.indexOf(type);
     if (index === 0) throw new TypeError('t.saw takes a player, a struct of the state, and a value or a list of it');
     const codec = link.program.codecOf(type);

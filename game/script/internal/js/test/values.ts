@@ -4,7 +4,7 @@ import type { Collection } from '../game/collection.ts';
 import { fromText } from '../game/json.ts';
 import type { Slot } from '../game/referent.ts';
 import type { Shape } from '../game/types.ts';
-import { idField } from '../game/values.ts';
+import { idField, variantShape } from '../game/values.ts';
 import type { Program } from '../runtime/declare.ts';
 
 type Members = Record<string, unknown>;
@@ -15,7 +15,7 @@ function* referencesIn(shape: Shape, value: unknown): Generator<[holder: Members
   if (shape.kind === 'optional') return yield* referencesIn(shape.elem!, value);
   if (shape.elem) for (const element of (value as unknown[]).values()) yield* referencesIn(shape.elem, element);
   const holder = value as Members;
-  for (const [key, { shape: field }] of (shape.variants?.get(holder['kind'] as string) ?? shape).fields ?? []) {
+  for (const [key, { shape: field }] of (variantShape(shape, holder) ?? shape).fields ?? []) {
     if (field.referent) yield [holder, key, field];
     else yield* referencesIn(field, holder[key]);
   }

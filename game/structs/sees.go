@@ -47,7 +47,8 @@ func (t *table) declareSees(typ reflect.Type, sees seesFunc) (found bool, err er
 	}
 	if found = t.elem.typ == typ; found {
 		t.planPublicKinds()
-		if t.sees = sees; t.hasNear() && t.public.kinds == nil {
+		t.sees = sees
+		if t.hasNear() && t.public.kinds == nil {
 			return false, worded(t.path, "Sees replaces the tag near; remove the tag, and test the distance in Sees",
 				"sees replaces the word near; remove that, and test the distance in sees")
 		}
@@ -106,7 +107,8 @@ func (w *writer) spanSeen(c *container, length int) {
 func (w *writer) spanFor(c *container, length int) {
 	for i := range length {
 		e := c.entry(i)
-		if w.at[c.depth] = e; e.value == nil || c.public.has(e.value) {
+		w.at[c.depth] = e
+		if e.value == nil || c.public.has(e.value) {
 			continue
 		}
 		if w.isSeenBy(c.table, w.viewer) {

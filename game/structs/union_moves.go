@@ -107,7 +107,8 @@ func (d *decoder) moved(m move, value []byte, p unsafe.Pointer) {
 		defer func() { x.path = x.path[:outer] }()
 	}
 	inner := decoder{data: value, exchange: d.exchange}
-	if inner.value(m.bound, p); inner.err != nil {
+	inner.value(m.bound, p)
+	if inner.err != nil {
 		d.fail(inner.err)
 	}
 }

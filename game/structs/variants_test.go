@@ -62,7 +62,8 @@ func TestPlayersPredictWhatTheyOwnAmongOtherThings(t *testing.T) {
 	var ids []uint32
 	for _, row := range own {
 		name := s.Def.Kinds[row>>26].Name
-		if kinds = append(kinds, name); name == "state/creatures[]" {
+		kinds = append(kinds, name)
+		if name == "state/creatures[]" {
 			ids = append(ids, row&(1<<26-1))
 		}
 	}

@@ -101,7 +101,8 @@ func (w *writer) spanViewed(c *container, length int) {
 	c.eachRun(length, func(count int) {
 		for i := range count {
 			e := c.entry(i)
-			if w.at[c.depth] = e; e.value == nil || c.public.has(e.value) {
+			w.at[c.depth] = e
+			if e.value == nil || c.public.has(e.value) {
 				continue
 			}
 			if v.Overview || slices.ContainsFunc(w.seats, seenBy) {

@@ -67,3 +67,17 @@ test('a union in a message has the fields of its variant', () => {
   const items = [{ kind: 'box', inner: { kind: 'sword', damage: 3 } }, { kind: 'key' }];
   assert.deepEqual(heard, [{ items, asOf: { day: 1 } }]);
 });
+
+test('a class without shown fields is predicted by its empty row', () => {
+  const client = new FakeClient(
+    { state: ['$input'], 'state/all[]': ['$at', 'id', 'kind:s'], 'state/all[]/asShot?': ['$in'] },
+    { ids: { 'state/all[]': 'id' }, variants: { 'state/all[]/asShot?': 'Shot' } },
+  );
+  const match = client.bind();
+  client.drawn = {
+    state: [{ id: 1 }],
+    'state/all[]': [{ id: 4, $at: 0, 'kind:s': 0 }],
+    'state/all[]/asShot?': [{ id: 9, $in: 4 }],
+  };
+  assert.deepEqual(match.frame().all, [{ id: 4, kind: 'Shot' }]);
+});

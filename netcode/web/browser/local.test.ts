@@ -179,23 +179,26 @@ test('a local match and a server send the same rows for the same seed and input'
 
 const TABLE = `import * as o from 'overtime/game';
 const Purse = o.struct('Purse', { gold: o.int32.show('all') });
-const Player = o.struct('Player', {
-  number: o.uint32.show('player'), card: o.uint32.show('own'), purse: Purse.show('all'),
-});
+class Seat extends o.struct('Seat', { number: o.uint32.show('player') }) {}
+class Player extends Seat.extend('Player', { card: o.uint32.show('own'), purse: Purse.show('all') }) {}
 const Ring = o.struct('Ring', {});
 const Rung = o.struct('Rung', { id: o.uint32 });
 const Match = o.struct('Match', {
   players: o.list(Player).show('all'), goal: o.int32.show('all'), steps: o.int32.show('all'),
+  digger: o.ref(() => Seat, 'players'),
 });
 const price = o.service('price', o.int32, o.int32);
 export default o.rules(Match, {
   def: { name: 'table', version: 1, saves: true },
   settings: o.settings(o.struct('Settings', { goal: o.int32 }), { goal: 1 }, (m, { goal }) => { m.goal = goal; }),
   messages: [Rung],
-  join(m, t, p) { m.players.push(Player({ number: p.number, card: 1 + t.rand.intN(1e6) })); },
+  join(m, t, p) { m.players.push(new Player({ number: p.number, card: 1 + t.rand.intN(1e6) })); },
   step(m) { m.steps++; },
   commands: {
-    dig: o.command(o.nothing, (m, _, n) => { m.players.find((p) => p.number === n).purse.gold++; }),
+    dig: o.command(o.nothing, (m, _, n) => {
+      m.digger = m.players.find((p) => p.number === n);
+      o.current.state.digger.purse.gold++;
+    }),
     ring: o.command(o.nothing, (_, t) => { t.after(0.1, Ring, {}); }),
     ask: o.awaiting(o.int32, price, (_m, _t, _n, count) => count),
   },

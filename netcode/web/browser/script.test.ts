@@ -193,6 +193,48 @@ test('a movement is predicted that depends on fields which are rounded, swapped,
   assert.deepEqual([tab.problems, await warningsOf(tab)], [[], '']);
 });
 
+const RIVER = `import * as o from 'overtime/game';
+const place = o.float.show('linear,scale=100');
+class Entity extends o.struct('Entity', { x: place, y: place }) {}
+class Raft extends Entity.extend('Raft', { id: o.uint32.show('id') }) {}
+class Player extends Entity.extend('Player', {
+  number: o.uint32.show('player'), raft: o.ref(() => Raft, 'rafts').show('all'), laps: o.set(o.uint8).show('all'),
+}) {
+  move(x, y) {
+    const { rafts, flagship, weather } = o.current.state, { n } = o.current.tick;
+    this.raft = n % 3 === 0 ? null : (this.raft ?? rafts[n % 2]);
+    if (!this.laps.delete(n % 4)) this.laps.add(n % 4);
+    this.x += 10 * x + (this.raft?.x ?? 0) + flagship.x + weather.wind[0] + this.laps.size / 4;
+    this.y += 10 * y;
+  }
+}
+const Match = o.struct('Match', {
+  players: o.list(Player).show('predict'), rafts: o.list(Raft).show('all'), weather: o.json.show('all'),
+  flagship: o.ref(() => Entity, 'rafts').show('all'),
+});
+export default o.rules(Match, {
+  def: { name: 'river', version: 1 },
+  start(m) {
+    m.rafts = [new Raft({ id: 0, x: -1 }), new Raft({ id: 1, x: 0.5 })];
+    [m.flagship, m.weather] = [m.rafts[0], { wind: [-0.25] }];
+  },
+  join(m, _, { number }) { m.players.push(new Player({ number })); },
+  input: o.input(o.struct('Input', { x: o.float, y: o.float }), (m, _, number, { x, y }) => {
+    m.players.find((p) => p.number === number)?.move(x, y);
+  }),
+  step(m, t) { if (t.n % 2 === 0) m.flagship = m.rafts[1 - m.flagship.id]; },
+});`;
+
+test('a movement is predicted that depends on subclasses, references, a set and JSON', async (t) => {
+  const tab = await play(t, tool, buildScript(t, { 'game.ts': RIVER }));
+  await until('a walk with few corrections', async () => {
+    const got = await walk(tab);
+    t.diagnostic(JSON.stringify(got));
+    return got.ahead > 60 && got.corrections <= 15;
+  }, 240_000);
+  assert.deepEqual([tab.problems, await warningsOf(tab)], [[], '']);
+});
+
 const SECRETS = `import * as o from 'overtime/game';
 export const word = 'swordfish';
 export const Fuse = o.struct('Fuse', {});

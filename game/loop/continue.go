@@ -54,8 +54,10 @@ func continued(cfg Config, core *Core, sink Sink) (m *Match, err error) {
 	m.quietness.spare = ticks(MaxQuiet, core.head.Hz)
 	m.emitted = core.tick - min(core.tick, ticks(grace, core.head.Hz))
 	if cfg.Restored {
-		m.plan.grace, m.emitted = core.tick+ticks(restoreGrace, core.head.Hz), core.tick
-		m.quietness.spare = 0
+		m.plan.grace, m.quietness.spare = core.tick+ticks(restoreGrace, core.head.Hz), 0
+	}
+	if cfg.Restored && cfg.LastTick.IsZero() { // a disk has the events too, unlike a standby
+		m.emitted = core.tick
 	}
 	m.visited, m.size = core.visited(), unknownSize
 	m.core.PrintLog(m.cfg.Log) // of a migration

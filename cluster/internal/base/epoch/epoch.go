@@ -10,6 +10,10 @@ func After(known uint32) uint32 { return known + 1 }
 // other nodes may declare the match lost in the one between.
 func AfterLeaving(list uint32) uint32 { return list + 2 }
 
+// AfterCrashing returns the epoch for a match that continues from the file which has followed it in a cluster. The file
+// learns of a list only afterwards, so its epoch may be a little behind.
+func AfterCrashing(list uint32) uint32 { return list + 16 }
+
 // AfterWaking returns the epoch for a match that is woken from its checkpoint. Failovers raise the epoch without a
 // checkpoint, so the stored one may be a little behind.
 func AfterWaking(stored uint32) uint32 { return stored + 16 }

@@ -134,6 +134,7 @@ func (g *group) keepLinks() {
 func (g *group) publish(r guard.Record) {
 	g.record.Store(&r)
 	g.show()
+	g.noteMembers()
 	g.forgetOffers(r)
 	if g.source != nil {
 		g.source.Enter(r.Epoch, g.encodeOrigin())

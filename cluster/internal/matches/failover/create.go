@@ -240,7 +240,7 @@ func (f *Failover) launch(match string, since uint32, config host.Origin, start 
 
 // own starts the match with this group as its replica. from is nil unless the match is taken over from another node.
 func (g *group) own(from *replica.Handover, start starter) error {
-	out := &journalSink{group: g, ready: make(chan struct{})}
+	out := &journalSink{group: g, ready: make(chan struct{}), first: g.firstStoring(from != nil)}
 	ready := sync.OnceFunc(func() { out.begin(g.source) })
 	defer ready()
 	h, err := start(host.Hooks{Replica: out, Over: g.over, Begin: func(m *netcode.Match) error {
@@ -263,7 +263,7 @@ func (g *group) own(from *replica.Handover, start starter) error {
 		g.source = nil
 		return err
 	}
-	g.running, g.ownerTerm = h, ownerTerm{interval: time.Second / time.Duration(h.Config().Hz)}
+	g.running, g.ownerTerm = h, ownerTerm{interval: time.Second / time.Duration(h.Config().Hz), storing: out.first}
 	g.noteMode()
 	g.f.cfg.Memory.Started(g.match, h.StateSize())
 	return nil

@@ -70,6 +70,7 @@ type group struct {
 	respreadPause    penalty          // owner: see pauseRespread
 	markedFor        string           // the standby that the last mark was for
 	marksWait        marksWait        // follower: what its owner has asked for
+	inherited        bool             // follower: its next takeover follows from the marks of its owner
 	finished         bool             // the match is over: nothing more is done for it but answering
 	dispensable      bool             // the node is about to exit, and the match does not need it
 	retired          bool             // see Failover.retired
@@ -92,6 +93,7 @@ type ownerTerm struct {
 	delay          standbyDelay  // of the standby
 	pacer          pacer         // of moves
 	help           candidateHelp
+	storing        storing
 	failedCheck    error // see host.Protection.AfterCheck
 }
 
@@ -183,9 +185,13 @@ func (g *group) handle(now int64, e *event) {
 	case eventFrozen:
 		g.guard.Frozen(now, e.tick)
 	case eventCandidates:
-		g.unfit = e.unfit
-		g.takeCandidates(e.text, e.also)
-		g.show()
+		g.unfit, g.storing.expected = e.unfit, nil
+		alone := g.guard.List().Standby == ""
+		g.needDisk(g.sought.Witness && e.also == "" || alone && g.sought.Standby && e.text == "")
+		if g.nameHeirs(e, e.text, e.also) {
+			g.takeCandidates(e.text, e.also)
+			g.show()
+		}
 	case eventMatchOver:
 		g.finished = true
 		g.guard.End(now)
@@ -207,7 +213,9 @@ func (g *group) handle(now int64, e *event) {
 		g.evicted = role == guard.RoleNone || g.guard.Orphaned() ||
 			role == guard.RoleWitness && g.f.peers.Status(g.guard.List().Owner) >= peers.Dead
 	case eventMove:
-		g.startMove(e.text, e.done)
+		if g.nameHeirs(e, e.text) {
+			g.startMove(e.text, e.done)
+		}
 	case eventMemberDraining:
 		g.replaceDraining()
 	case eventResigned:

@@ -97,7 +97,7 @@ func (f *Failover) askForMarks() {
 
 // askAbout asks the nodes that are alive, and tells the groups. A node of an earlier release answers with an error.
 func (f *Failover) askAbout(orphans []orphan) {
-	nodes := slices.DeleteFunc(f.peers.Others(), func(id string) bool { return f.peers.Status(id) != peers.Alive })
+	nodes, _ := f.fewOthers()
 	ctx, cancel := f.peers.Within(peers.CallTime)
 	defer cancel()
 	answers, _ := peers.AskEach(ctx, f.peers, nodes, func(ctx context.Context, node string) ([]legacy, error) {
@@ -151,6 +151,7 @@ func (g *group) takeLegacy(now int64, epoch uint32, l *legacy) {
 		}
 		g.setMarksWait(waitBriefly)
 	default:
+		g.inherited = true
 		g.guard.Inherit(now, epoch, l.Next)
 		if g.guard.Role() == guard.RoleNone {
 			g.f.log.Warn("standby cannot take the match over: its owner had continued without it", "match", g.match)

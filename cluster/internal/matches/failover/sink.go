@@ -17,6 +17,7 @@ type journalSink struct {
 	ready  chan struct{}   // closed when source is set, which takes the header of a match that has started
 	source *replica.Source // nil: the match did not start
 	def    game.Def
+	first  storing
 
 	// owned by the match's goroutine
 	deferred bool              // the source holds ticks back
@@ -24,10 +25,10 @@ type journalSink struct {
 	settled  bool              // the mode is final, or the match has failed a check, so the meter is done
 }
 
-var (
-	_ loop.DeferringReplica = (*journalSink)(nil)
-	_ loop.StateReplica     = (*journalSink)(nil)
-)
+var _ Replica = (*journalSink)(nil)
+
+// Stored implements Replica.
+func (r *journalSink) Stored() (on bool, heirs []string) { return r.first.on, r.first.expected }
 
 // Record implements loop.Replica.
 func (r *journalSink) Record(rec *journal.Record) {

@@ -380,6 +380,7 @@ func (m *model) move(w world, l label) (world, bool) {
 			case ActOwn:
 				m.started(&h, m.nodes[r.next])
 				m.only(&w, l.node)
+				m.foreseen(&w, l.node, h.hist)
 			}
 		}
 		if len(todo) == 0 {

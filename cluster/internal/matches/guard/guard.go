@@ -112,6 +112,18 @@ func (g *Guard) Role() Role {
 // List is the highest decided list that this node knows: a hint about who owns the match.
 func (g *Guard) List() List { return g.list }
 
+// Heirs returns the other nodes of which one is the next owner, even if this one ends now. Only Offer and Move add to
+// them. Owner; a query.
+func (g *Guard) Heirs() (nodes []string) {
+	l, v := &g.list, &g.vote
+	for _, id := range [...]string{l.Standby, l.Witness, g.newS.id, g.newW.id, v.Owner, v.Standby, v.Witness} {
+		if id != "" && id != g.cfg.Self && !slices.Contains(nodes, id) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
 // Peers appends the nodes whose links matter now.
 func (g *Guard) Peers(dst []string) []string {
 	from := len(dst)

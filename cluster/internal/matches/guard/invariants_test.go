@@ -2,6 +2,7 @@ package guard
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -60,6 +61,18 @@ func (m *model) only(w *world, i uint8) {
 	for j := range m.opt.nodes {
 		if other := m.nodes[w.n[j]]; m.opt.steady && j != int(i) && w.dead>>j&1 == 0 && other.g.owning {
 			m.failure = fmt.Sprintf("%s and %s own the match", m.ids[i], other.g.cfg.Self)
+		}
+	}
+}
+
+// foreseen checks that a new owner is among the heirs of the last one, if that has ended or heard nothing. The file of
+// a match without a witness relies on it.
+func (m *model) foreseen(w *world, i uint8, h *hist) {
+	before := h.lists[m.nodes[w.n[i]].g.list.Epoch-1]
+	for j := range m.opt.nodes {
+		g := m.nodes[w.n[j]].g
+		if j != int(i) && g.owning && g.term == before.Since && !slices.Contains(g.Heirs(), m.ids[i]) {
+			m.failure = fmt.Sprintf("%s succeeds %s, whose heirs are %q", m.ids[i], g.cfg.Self, g.Heirs())
 		}
 	}
 }

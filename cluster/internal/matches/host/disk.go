@@ -62,6 +62,10 @@ type Keeper interface {
 	Seal() Exit
 	// Revives reports whether another node continues the match if all that have it are lost.
 	Revives() bool
+	// Follow says whether the disk is to get every tick of a match in a cluster, and which nodes may be its next owner.
+	// With again, it reports false while the disk has a state that does not name them all, and calls again when that
+	// may have changed. Neither may block.
+	Follow(on bool, heirs []string, again func()) (ready bool)
 }
 
 // noDisk is the Disk until UseDisk, and the Keeper of a match that is not stored.
@@ -75,6 +79,8 @@ func (noDisk) Waiting([]string) bool               { return false }
 func (noDisk) Await()                              {}
 func (noDisk) Seal() Exit                          { return Ended }
 func (noDisk) Revives() bool                       { return false }
+
+func (noDisk) Follow(bool, []string, func()) bool { return true }
 
 func (noDisk) Find(context.Context, string) (bool, error) { return false, vocab.ErrNotFound }
 
@@ -109,6 +115,11 @@ func (h *Host) Returning(ctx context.Context, match string) bool {
 
 // Revives is Keeper.Revives.
 func (m *Match) Revives() bool { return m.keeper.Revives() }
+
+// Follow is Keeper.Follow.
+func (m *Match) Follow(on bool, heirs []string, again func()) (ready bool) {
+	return m.keeper.Follow(on, heirs, again)
+}
 
 // SeatedAsleep is Disk.Seated for a player. It wakes no match.
 func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]vocab.Match, error) {

@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -172,6 +173,28 @@ func (s *Store) Barred() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.own.Barred)
+}
+
+// Identity returns what tells this data folder from its copies, or "" if that is not known. s may be nil.
+func (s *Store) Identity() string {
+	if s == nil {
+		return ""
+	}
+	return s.own.Anchor // static after Open
+}
+
+// Predecessors returns the nodes that have run on this very folder, and so have ended. s may be nil.
+func (s *Store) Predecessors() (nodes []string) {
+	if s == nil {
+		return nil
+	}
+	for node, c := range s.earlier {
+		if c != nil {
+			nodes = append(nodes, node)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
 }
 
 // Succeeds reports whether a node has used this data folder before this process.

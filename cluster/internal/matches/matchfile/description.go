@@ -16,7 +16,7 @@ const (
 	Running   Status = "running"   // running, and the file or checkpoint follows it
 	Suspended Status = "suspended" // its single node has stopped
 	Parked    Status = "parked"    // its node has stopped, after the others had voted themselves out
-	GivenUp   Status = "given_up"  // its node lost its quorum; other nodes may have continued it
+	GivenUp   Status = "given_up"  // its node lost its quorum or crashed; other nodes may have continued it
 	Sleeping  Status = "sleeping"
 )
 
@@ -32,6 +32,10 @@ type Description struct {
 	Nodes   int      `json:"nodes,omitempty"`      // size of the cluster
 	Members []string `json:"members,omitempty"`    // data folders of its standby and witness, or else their node ids
 	Epoch   uint32   `json:"next_epoch,omitempty"` // in which a parked match continues
+
+	// Of a file that has followed its match in a cluster. Its status is GivenUp.
+	Anchor string   `json:"anchor,omitempty"` // of the data folder; in a copy of that, the file is only a marker
+	Heirs  []string `json:"heirs,omitempty"`  // like Members: those of which one was the next owner, if there was any
 
 	// Of a checkpoint; see store.Checkpoint.
 	FencingToken int64  `json:"generation,omitempty"`
@@ -57,4 +61,15 @@ func (d *Description) MemberNodes() []string {
 }
 
 // OnlyCopy reports whether no other node can have continued the match.
-func (d *Description) OnlyCopy() bool { return d.Status != Marker && d.Status != GivenUp }
+func (d *Description) OnlyCopy() bool {
+	if d.Followed() {
+		return len(d.Members)+len(d.Heirs) == 0
+	}
+	return d.Status != Marker && d.Status != GivenUp
+}
+
+// Followed reports whether the file has had the ticks of a match in a cluster, until that left or its node crashed.
+func (d *Description) Followed() bool { return d.Status == GivenUp && d.Anchor != "" }
+
+// Crashed reports whether a file with a state was not written at the end of its match's run.
+func (d *Description) Crashed() bool { return d.Status == Running || d.Followed() }

@@ -243,7 +243,9 @@ func (n *Node) receiveReport(from string, r *report) {
 		s.Voters = r.Voters // a node that is no member, or was removed, does not learn them from the log
 	}
 	for _, id := range r.Exited {
-		if n.silent(id) && (n.peers[id] != nil || slices.Contains(n.self.Voters, id)) {
+		// A node that has just joined cannot wait until the exited one is silent: the sender may not last that long.
+		if p := n.peers[id]; p != nil && (p.report == nil || n.silent(id)) ||
+			n.silent(id) && slices.Contains(n.self.Voters, id) {
 			n.markExited(id)
 		}
 	}

@@ -32,6 +32,7 @@ type Database = rows.Database
 type Config struct {
 	Data       string        // the node's data folder, which it has locked; "": it has none
 	Durable    bool          // all matches outlast a stop; false: only worlds, and those in the Database
+	Anchor     string        // in a cluster: tells the data folder from its copies
 	Events     bool          // events of games go to the webhook
 	Strict     bool          // a match is never reported as lost while nodes that may run it are silent
 	MaxMatches int           // awake at once
@@ -85,7 +86,7 @@ func New(cfg Config) *Service {
 	s.folder = folder.New(folder.Config{
 		Node: s.node, Data: cfg.Data, Durable: cfg.Durable, Events: cfg.Events, MaxMatches: cfg.MaxMatches,
 		Inquiry: s.inquiry, Health: cfg.Health, Create: cfg.Create, Adopt: s.adopt, Moved: s.hasRow,
-		Barrier: cfg.Barrier,
+		Barrier: cfg.Barrier, Anchor: cfg.Anchor, Checkpoints: cfg.Database != nil,
 	})
 	s.inquiry.UseFiles(s.folder)
 	s.stores = []storage.Store{s.folder}

@@ -39,6 +39,7 @@ type Controller struct {
 	locator   *locator.Index
 	log       *slog.Logger
 	group     *consensus.Group
+	network   *network
 	router    Router
 	host      Host
 	scheduler Scheduler
@@ -82,7 +83,8 @@ func New(cfg Config) *Controller {
 	if !cfg.NoForcedRecovery {
 		group.ForceAfter = peers.MajorityMemory
 	}
-	c.group = consensus.NewGroup(group, &network{cfg: cfg})
+	c.network = &network{cfg: cfg}
+	c.group = consensus.NewGroup(group, c.network)
 	c.state.Changed, c.banned = c.changedLocked, func(string) bool { return false }
 	c.aliases = func(string) []string { return nil }
 	c.waits.all, c.waits.quiet = map[string][]chan struct{}{}, map[string]quietTicket{}

@@ -39,16 +39,25 @@ type network struct {
 	joined time.Time // when this node found the cluster
 	grown  time.Time // when its view last grew
 	size   int       // of that view
+
+	predecessors []string // see UsePredecessors
 }
+
+// UsePredecessors names the earlier processes on this node's data folder, whose lock proves that they have exited. A
+// node that has never had a link to one would otherwise take it for silent, and wait for it. Call it before Run.
+func (c *Controller) UsePredecessors(nodes []string) { c.network.predecessors = nodes }
 
 func (n *network) View() (v consensus.View) {
 	p := n.cfg.Peers
 	nodes := p.View().Nodes
 	v.Sites = make(map[string]consensus.Site, len(nodes))
+	if time.Since(p.Began()) < peers.MajorityMemory { // one with a link runs on the folder of which this is a snapshot
+		v.Exited = slices.DeleteFunc(slices.Clone(n.predecessors), p.Linked)
+	}
 	for _, x := range nodes {
 		v.Sites[x.ID] = consensus.Site{Region: x.Meta.Region, Zone: x.Meta.Zone}
 		switch status := p.Status(x.ID); {
-		case x.ID == p.ID():
+		case x.ID == p.ID(), slices.Contains(v.Exited, x.ID):
 		case status == peers.Exited, status == peers.Dead && n.cfg.TrustDeaths:
 			v.Exited = append(v.Exited, x.ID)
 		case x.State == member.Alive:

@@ -3,6 +3,7 @@
 //
 //   - On a durable single node the file holds the state of every tick. It is the match's standby: players see a tick
 //     only after it was written (writer.go). A match that sleeps is reduced to its file and a timer (sleepers.go).
+//   - So it does on a durable node in a cluster, while the match has no witness (follower.go).
 //   - Otherwise it is a marker, which only describes the match. After a crash the match is reported as lost.
 //
 // When a match leaves the node, its host.Exit says what remains: nothing, the marker, or its state (keeper.go). In a
@@ -34,14 +35,16 @@ import (
 // Config is what a Store is made from.
 type Config struct {
 	storage.Node
-	Data       string // the node's data folder, which it has locked; "": nothing is stored
-	Durable    bool   // false: new matches get only markers
-	Events     bool   // events of games go to the webhook
-	MaxMatches int    // awake at once
-	Inquiry    *inquiry.Inquiry
-	Health     *disk.Health
-	Barrier    *disk.Barrier                        // may be nil
-	Create     func(path string) (disk.File, error) // for tests of failing disks; default: the file system
+	Data        string // the node's data folder, which it has locked; "": nothing is stored
+	Durable     bool   // false: new matches get only markers
+	Events      bool   // events of games go to the webhook
+	MaxMatches  int    // awake at once
+	Anchor      string // in a cluster: see matchfile.Description; "": matches get only markers
+	Checkpoints bool   // another store takes worlds and matches that can sleep
+	Inquiry     *inquiry.Inquiry
+	Health      *disk.Health
+	Barrier     *disk.Barrier                        // may be nil
+	Create      func(path string) (disk.File, error) // for tests of failing disks; default: the file system
 
 	// Adopt reports whether another store takes over a file of the earlier process. That store removes it.
 	Adopt func(id string, f *matchfile.File) bool
@@ -132,7 +135,7 @@ func (s *Store) Waiting(ids []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, u := range s.pending {
-		if u.Status == matchfile.Running { // after a crash, the roster may be older than the state
+		if u.Crashed() { // after a crash, the roster may be older than the state
 			return true
 		}
 		for _, p := range u.Match.Roster {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -26,11 +27,12 @@ type keeper struct {
 	id, game string
 	term     uint32 // the epoch in which the match began to run here
 	stream   *disk.Log
-	writer   *writer       // nil: the file is a marker
+	follower *follower     // nil unless the node is durable and in a cluster
 	stored   chan struct{} // closed when the file exists, or the disk has failed
 	done     chan struct{} // closed when the file is no longer touched
 
 	match    atomic.Pointer[host.Match] // nil until it runs
+	writer   atomic.Pointer[writer]     // nil: the file is a marker; a follower changes it with mu held
 	sleeper  atomic.Pointer[sleeper]
 	once     sync.Once      // closes stored
 	spooling sync.WaitGroup // events on their way to the webhook's spool
@@ -54,16 +56,24 @@ func (s *Store) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match)
 	if s.cfg.Events {
 		cfg.Emit = k.emit
 	}
-	if (s.cfg.Durable || cfg.World) && s.cfg.Peers.Alone() {
-		k.described.Status, k.writer = matchfile.Running, &writer{keeper: k, def: cfg.Game}
-		cfg.Replica = k.writer
+	switch standby, replicated := cfg.Replica.(failover.Replica); {
+	case (s.cfg.Durable || cfg.World) && s.cfg.Peers.Alone():
+		w := &writer{keeper: k, def: cfg.Game}
+		k.described.Status, cfg.Replica = matchfile.Running, w
+		k.writer.Store(w)
+	case s.cfg.Durable && s.cfg.Anchor != "" && replicated:
+		k.follower = newFollower(k, cfg.Game, standby)
+		cfg.Replica = k.follower
 	}
 	return k.start
 }
 
 func (k *keeper) start(m *host.Match) host.Keeper {
-	if k.writer != nil {
+	if k.writer.Load() != nil {
 		m.SetSynced(0)
+	}
+	if k.writer.Load() != nil && k.follower != nil {
+		m.Limit(0)
 	}
 	k.match.Store(m)
 	s := k.store
@@ -91,14 +101,23 @@ func (k *keeper) run(before []<-chan struct{}) {
 	m := k.match.Load()
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
+	var progress <-chan struct{}
+	if k.follower != nil {
+		progress = k.follower.wake
+	}
 	for seconds := 0; ; {
 		select {
 		case now := <-ticker.C:
 			seconds++
 			k.describe(m)
-			if k.writer == nil && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
+			if k.writer.Load() == nil && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
 				k.stream.Append(matchfile.AppendClock(nil, now), false)
 			}
+			if k.follower != nil {
+				k.follower.maintain(m)
+			}
+		case <-progress:
+			k.follower.settle(m)
 		case <-m.MembersChanged(): // at once: their folders are known only while they run
 			k.describe(m)
 		case <-m.Gone(): // its result, if it has one, is on the disk
@@ -117,9 +136,12 @@ func (k *keeper) describe(m *host.Match) {
 	was := k.described
 	k.mu.Unlock()
 	nodes, members := k.companions(p, &was)
-	restart := k.writer == nil && k.stream.NeedsStart()
+	restart, next := k.writer.Load() == nil && k.stream.NeedsStart(), was.Epoch
+	if k.follower != nil && k.follower.wanted.Load() {
+		next = epoch.AfterCrashing(p.Epoch)
+	}
 	same := was.Match.Round == i.Round && was.Match.State == i.Phase.String() && was.Match.Players == i.Taken &&
-		was.Nodes == nodes && slices.Equal(was.Members, members) &&
+		was.Nodes == nodes && slices.Equal(was.Members, members) && was.Epoch == next &&
 		was.Match.Standby == p.Standby && was.Match.Witness == p.Witness
 	if same && !restart || i.Outcome != 0 && was.Match.ID != "" {
 		return
@@ -129,7 +151,8 @@ func (k *keeper) describe(m *host.Match) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.described.Match, k.described.Nodes, k.described.Members, k.described.Time = summary, nodes, members, time.Now()
-	if restart {
+	k.described.Epoch = next
+	if restart && k.writer.Load() == nil {
 		k.stream.Start(matchfile.AppendMarker(nil, &k.described))
 	} else {
 		k.stream.Append(matchfile.AppendDescription(nil, &k.described), false)
@@ -167,14 +190,22 @@ func (k *keeper) Seal() host.Exit { return host.Ended }
 // Revives implements host.Keeper.
 func (k *keeper) Revives() bool { return false }
 
+// Follow implements host.Keeper.
+func (k *keeper) Follow(on bool, heirs []string, again func()) (ready bool) {
+	return k.follower == nil || k.follower.follow(on, heirs, again)
+}
+
 // diskChanged is called when the stream has made progress.
 func (k *keeper) diskChanged() {
-	p := k.stream.Progress()
-	if p.Synced > 0 || p.Err != nil || k.writer == nil && p.Written > 0 {
+	p, w := k.stream.Progress(), k.writer.Load()
+	if p.Synced > 0 || p.Err != nil || w == nil && p.Written > 0 {
 		k.once.Do(func() { close(k.stored) })
 	}
-	if k.writer != nil {
-		k.writer.release()
+	if w != nil {
+		w.release()
+	}
+	if k.follower != nil {
+		k.follower.diskChanged()
 	}
 }
 
@@ -184,8 +215,8 @@ func (k *keeper) emit(e loop.Emitted) {
 	k.spooling.Add(1)
 	k.store.cfg.Results.QueueEvent(event, func() {
 		defer k.spooling.Done()
-		if k.writer != nil {
-			k.writer.spooled(event.ID)
+		if w := k.writer.Load(); w != nil {
+			w.spooled(event.ID)
 		}
 	}, func() {})
 }
@@ -194,8 +225,11 @@ func (k *keeper) emit(e loop.Emitted) {
 func (k *keeper) finish(m *host.Match) {
 	s, exit, z := k.store, m.Exit(), k.sleeper.Load()
 	k.spooling.Wait()
-	if k.writer != nil {
-		k.writer.end()
+	if w := k.writer.Load(); w != nil {
+		w.end()
+	}
+	if k.follower != nil {
+		k.follower.end()
 	}
 	if z != nil && exit != host.Asleep { // it was about to fall asleep
 		s.forgetSleeper(k.id, z)
@@ -257,6 +291,7 @@ func (k *keeper) lastDescription(m *host.Match, as matchfile.Status) matchfile.D
 	d.Nodes, d.Members = k.companions(p, &d)
 	d.Status, d.Time, d.Match = as, time.Now(), k.store.cfg.Host.Summary(m)
 	d.Match.Outcome, d.Match.State = "", m.Info().Phase.String()
+	d.Anchor, d.Heirs = "", nil
 	if p.Epoch != 0 {
 		d.Epoch = epoch.AfterLeaving(p.Epoch)
 	}
@@ -277,11 +312,11 @@ func (k *keeper) image(m *host.Match, as matchfile.Status) (file []byte, wake ti
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if as == matchfile.Sleeping {
-		d.Wake = k.writer.idle.Deadline(d.Time, core.Tick(), header.Hz)
+		d.Wake = k.writer.Load().idle.Deadline(d.Time, core.Tick(), header.Hz)
 	}
 	file = matchfile.AppendState(nil, &d, &header, core.Tick(), core.Save())
-	if k.writer != nil {
-		file = matchfile.AppendEvents(file, k.writer.events)
+	if w := k.writer.Load(); w != nil {
+		file = matchfile.AppendEvents(file, w.events)
 	}
 	return file, d.Wake
 }

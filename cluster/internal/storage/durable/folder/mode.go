@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -12,6 +13,8 @@ import (
 // otherwise, all of this file belongs to the match's goroutine.
 func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 	switch {
+	case w.follower != nil:
+		return w.replaysInCluster(c, rec)
 	case rec == nil && w.def.Exact && !w.diverges() && !storage.TurnBased(c):
 		w.meter = replaycost.NewMeter(w.def, c, false)
 		w.useRecords(replica.Replayed)
@@ -24,6 +27,24 @@ func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 		w.measure(c, rec)
 	}
 	return w.standby != nil && w.standby.follow(c, rec)
+}
+
+// replaysInCluster stores a tick as the match is replicated. It verifies records only while no other node does.
+func (w *writer) replaysInCluster(c *loop.Core, rec *journal.Record) bool {
+	var p host.Protection
+	if m := w.match.Load(); m != nil {
+		p, _ = m.Protection()
+	}
+	records := p.Epoch != 0 && (p.Mode == replica.Replayed || p.Mode == replica.Returned) &&
+		!w.diverges() && !storage.TurnBased(c)
+	switch verifies := records && p.Standby == ""; {
+	case verifies && w.standby == nil:
+		w.useRecords(p.Mode)
+	case !verifies && w.standby != nil:
+		w.useDifferences(p.Mode)
+		return false
+	}
+	return records && (w.standby == nil || w.standby.follow(c, rec))
 }
 
 // diverges reports whether the replay of any match of the game has led to another state.

@@ -89,10 +89,8 @@ func (s *Store) restoreFile(id string, f *matchfile.File) *matchfile.File {
 	if f == nil {
 		return nil
 	}
-	for _, e := range f.Events { // the earlier process may not have delivered them
-		if s.cfg.Events && e.Tick <= f.LastTick() {
-			s.cfg.Results.SpoolEvent(e)
-		}
+	if !f.Followed() { // else the standby may continue from an earlier tick, which no player has seen pass
+		s.spoolEvents(f)
 	}
 	var err error
 	result, over := s.cfg.Results.Get(id)
@@ -147,6 +145,15 @@ func (s *Store) restoreFile(id string, f *matchfile.File) *matchfile.File {
 	return f
 }
 
+// spoolEvents delivers the events that the earlier process may not have delivered.
+func (s *Store) spoolEvents(f *matchfile.File) {
+	for _, e := range f.Events {
+		if s.cfg.Events && e.Tick <= f.LastTick() {
+			s.cfg.Results.SpoolEvent(e)
+		}
+	}
+}
+
 // announce enters a match that does not run into the directory.
 func (s *Store) announce(id string, f *matchfile.File) {
 	s.cfg.Router.Enter(directory.Record{Match: id, Epoch: max(f.Epoch, f.Match.Epoch, 1)})
@@ -189,6 +196,11 @@ func (s *Store) load(id string, image []byte, known vocab.Match) *matchfile.File
 		}
 	case f.Damage != nil:
 		s.SetAside(id, image, fmt.Errorf("intact only up to tick %d: %w", f.LastTick(), f.Damage))
+	}
+	// The owner may still run on the folder of which this is a copy, and the rest of a damaged file may name more heirs.
+	if f.Followed() && (f.Anchor != s.cfg.Anchor || f.Damage != nil) && !s.cfg.Peers.Alone() {
+		f = &matchfile.File{Description: f.Description, Alive: f.Alive}
+		f.Status = matchfile.Marker
 	}
 	return f
 }

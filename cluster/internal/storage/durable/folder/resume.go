@@ -76,7 +76,7 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 	down := time.Since(f.Alive)
 	expired := down > f.MaxDowntime() && !core.CanSleep() && !core.Over() && !core.Closing() && !def.Unattended
 	tooLong := fmt.Sprintf("the server was down for %v", down.Round(time.Second))
-	owes := f.Status == matchfile.Running && s.cfg.Host.Progress() // a match that has left has stored its writes
+	owes := f.Crashed() && s.cfg.Host.Progress() // a match that has left has stored its writes
 	if expired && !owes {
 		s.lose(id, f, tooLong)
 		return nil, 0, nil
@@ -123,6 +123,7 @@ func (s *Store) start(cfg loop.Config, core *loop.Core, f *matchfile.File) (*hos
 	path, marker := s.path(cfg.ID), f.Description
 	file, unread := os.ReadFile(path)
 	marker.Status, marker.Time, marker.Members, marker.Match.Epoch = matchfile.Marker, time.Now(), nil, cfg.Epoch
+	marker.Anchor, marker.Heirs = "", nil
 	if disk.ReplaceBytes(path, matchfile.AppendMarker(nil, &marker)) != nil {
 		if err := disk.RemoveLog(path); err != nil { // which works on a full disk
 			return nil, fmt.Errorf("%w: %w", vocab.ErrUnreachable, err)

@@ -63,8 +63,8 @@ func (s *Store) halt(ctx context.Context, id string) (*sleeper, error) {
 		case z != nil:
 		case k == nil:
 			return nil, vocab.ErrNotFound
-		case k.writer != nil:
-			k.writer.halted.Store(true)
+		case k.follower == nil && k.writer.Load() != nil:
+			k.writer.Load().halted.Store(true)
 			_ = k.match.Load().Sync() // only so that an idle match takes a step
 		}
 	}

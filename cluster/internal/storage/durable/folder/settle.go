@@ -82,6 +82,9 @@ func (s *Store) carryOut(v inquiry.Verdict, id string, u *unsettled) bool {
 	case s.isStopped():
 		return false
 	case v == inquiry.Resume:
+		if u.Followed() {
+			s.spoolEvents(u.File)
+		}
 		_, err := s.resume(id, u.File)
 		if why, ok := errors.AsType[matchfile.Unloadable](err); ok {
 			s.keepUnloadable(id, u.File, why)

@@ -26,7 +26,8 @@ const maxWaiting = 256
 // round, one that emits an event or calls a service, and in a turn-based game every one in which a player or
 // operator acted. A tick that is stored as a record also waits until the standby has verified it.
 // If a write fails or takes longer than disk.MaxDelay, ticks are released without it and the match is unprotected. If
-// only a sync takes longer, ticks still wait for their writes.
+// only a sync takes longer, ticks still wait for their writes. In a cluster, the guard releases ticks, and the writer
+// only limits that.
 type writer struct {
 	*keeper
 	def    game.Def
@@ -50,6 +51,7 @@ type writer struct {
 	released uint32          // tick
 	newest   uint32          // tick
 	synced   uint32          // tick
+	opening  waitingTick     // in a cluster, the first one until it is synced: players do not wait for that
 	barred   bool            // a timer looks at the barrier again
 	events   []results.Event // that have not been spooled
 	timer    *time.Timer     // for the oldest waiting tick
@@ -109,18 +111,29 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		}
 	}
 	effects := c.NeedsSync(w.store.cfg.Events)
-	sync := rec == nil || c.RoundEnded() || effects || storage.TurnBased(c) && storage.Acted(rec)
+	first, cluster := w.hz == 0, w.follower != nil
+	sync := !cluster
+	if rec != nil {
+		sync = c.RoundEnded() || effects || storage.TurnBased(c) && storage.Acted(rec)
+	}
 	w.encoder.Records = w.replays(c, rec)
 
 	w.mu.Lock()
 	w.events = append(w.events, emitted...)
-	if rec == nil || !w.defers && w.stream.NeedsStart() {
+	if first && cluster {
+		w.follower.beginLocked(w, tick)
+	}
+	if first || !w.defers && w.stream.NeedsStart() {
 		header := c.Header()
 		w.hz, w.owes = uint32(header.Hz), false
 		w.described.Time = now
 		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.Save())
 		w.buf = matchfile.AppendEvents(w.buf, w.events)
-		w.awaitLocked(tick, w.stream.Start(w.buf), sync, now)
+		number := w.stream.Start(w.buf)
+		if first && cluster {
+			w.opening = waitingTick{tick: tick, number: number, sync: true}
+		}
+		w.awaitLocked(tick, number, sync, now)
 	} else {
 		w.buf = matchfile.AppendEvents(w.buf, emitted) // first, so that no file has the tick without them
 		// A replay under changed game logic could leave out calls and events, or give the calls each other's keys.
@@ -139,7 +152,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		w.release()
 	}
 	switch m := w.match.Load(); {
-	case m == nil || rec == nil:
+	case m == nil || rec == nil || cluster:
 	case w.halted.Load():
 		if w.store.addSleeper(w.keeper, m) {
 			w.idle = storage.IdleTimer{} // so that it is due at once
@@ -175,6 +188,9 @@ func (w *writer) awaitLocked(tick uint32, number uint64, sync bool, now time.Tim
 		w.standby.flush()
 	}
 	t := waitingTick{tick, number, sync, now, w.encoder.StateTick()}
+	if w.standby == nil { // a record has been left to the standby on another node
+		t.state = tick
+	}
 	w.buf = w.buf[:0]
 	if len(w.waiting) == maxWaiting {
 		first, second := w.waiting[0], &w.waiting[1]
@@ -250,7 +266,14 @@ func (w *writer) releaseStored(m *host.Match) (synced bool) {
 	tick := min(w.cleared, w.verified)
 	if tick > w.released { // under the lock, because the last call of Release counts; it does not block
 		w.released = tick
-		m.Release(tick)
+		if w.follower != nil {
+			m.Limit(tick)
+		} else {
+			m.Release(tick)
+		}
+	}
+	if w.opening.sync && w.opening.stored(p) {
+		w.synced, w.opening = max(w.synced, w.opening.tick), waitingTick{}
 	}
 	if slices.ContainsFunc(w.waiting[:done], func(t waitingTick) bool { return t.sync }) {
 		w.synced = w.waiting[done-1].tick
@@ -286,7 +309,7 @@ func (w *writer) protectLocked(m *host.Match, why error) {
 		w.store.cfg.Health.Change(why)
 	}
 	w.behind = why
-	if !changed && w.reported {
+	if !changed && w.reported || w.follower != nil {
 		return
 	}
 	w.reported = true
@@ -304,7 +327,9 @@ func (w *writer) spooled(id string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.events = slices.DeleteFunc(w.events, func(e results.Event) bool { return e.ID == id })
-	w.stream.Append(matchfile.AppendSpooled(nil, id), false)
+	if !w.ended { // else the file may be a marker
+		w.stream.Append(matchfile.AppendSpooled(nil, id), false)
+	}
 }
 
 func (w *writer) end() {

@@ -92,7 +92,7 @@ func judge(e evidence) Verdict {
 		return Wait
 	}
 	superseded := some(func(c claim) bool { return c.Term > term })
-	back := !slices.ContainsFunc(e.file.Members, e.absent) && 2*alive > size && !awaiting &&
+	back := !slices.ContainsFunc(slices.Concat(e.file.Members, e.file.Heirs), e.absent) && 2*alive > size && !awaiting &&
 		!e.laterOwnerAway() && (len(e.file.Members) > 0 || e.file.Status == matchfile.GivenUp || alive >= size)
 	neverContinued := some(func(c claim) bool {
 		return c.Lost || !superseded && c.Term == term && c.Node == e.file.Match.Standby

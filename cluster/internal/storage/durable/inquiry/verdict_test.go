@@ -9,6 +9,30 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 )
 
+func TestJudgeAFileThatHasFollowedItsMatch(t *testing.T) {
+	self, other, fresh := claim{Node: "o2"}, claim{Node: "s2", Folder: "fs"}, claim{Node: "x", Folder: "fx"}
+	for name, c := range map[string]struct {
+		heirs  []string
+		claims []claim
+		want   Verdict
+	}{
+		"its heir is back":      {[]string{"fs"}, []claim{self, other}, Resume},
+		"its heir is away":      {[]string{"fs"}, []claim{self}, Wait},
+		"its heir was replaced": {[]string{"fs"}, []claim{self, fresh}, Wait},
+		"its heir has a copy":   {[]string{"fs"}, []claim{self, {Node: "s", Folder: "fs", Maybe: true}}, Wait},
+		"its heir had it":       {[]string{"fs"}, []claim{self, {Node: "s2", Folder: "fs", Has: true}}, Drop},
+		"it has no heir":        {nil, []claim{self}, Resume},
+	} {
+		e := evidence{claims: c.claims, complete: true, waited: time.Minute, patience: absencePatience}
+		e.file = &matchfile.Description{
+			Status: matchfile.GivenUp, Anchor: "a", Nodes: 2, Heirs: c.heirs, Match: vocab.Match{Epoch: 3},
+		}
+		if got := judge(e); got != c.want {
+			t.Errorf("%s: verdict %d, want %d", name, got, c.want)
+		}
+	}
+}
+
 func TestJudge(t *testing.T) {
 	const marker, givenUp, parked = matchfile.Marker, matchfile.GivenUp, matchfile.Parked
 	self, standby, witness := claim{Node: "o"}, claim{Node: "s2", Folder: "fs"}, claim{Node: "w2", Folder: "fw"}

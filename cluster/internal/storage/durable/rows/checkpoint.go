@@ -262,6 +262,9 @@ func (k *checkpointer) Await() {}
 // Revives implements host.Keeper.
 func (k *checkpointer) Revives() bool { return true }
 
+// Follow implements host.Keeper. The row has only checkpoints.
+func (k *checkpointer) Follow(bool, []string, func()) bool { return true }
+
 // Seal implements host.Keeper. While the database is down it waits, unless the node stops. A turn-based match does not
 // wait if this node sees most of the cluster: like its moves, its result goes ahead, and keeps it from being revived.
 func (k *checkpointer) Seal() host.Exit {

@@ -110,7 +110,6 @@ func TestSimTwoNodesCrashInTurn(t *testing.T) {
 			}
 			wantAllToPlay(w)
 			awaitPairs(w)
-			time.Sleep(5 * time.Second) // the lobby recovers slowly if the new node has not seen both voters exit
 		}
 	})
 }
@@ -136,7 +135,8 @@ func TestSimTwoNodesAreLeftOfThree(t *testing.T) {
 	}
 }
 
-// The owner has gone on behind a partition, so the copy of its standby is out of date. No folder lets that take over.
+// The owner has gone on behind a partition, so the copy of its standby is out of date. No folder lets that take over,
+// and only the owner's own continues the match.
 func TestSimOutdatedStandbyOfTwoNeverTakesOver(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long simulation: make test-long")
@@ -159,7 +159,14 @@ func TestSimOutdatedStandbyOfTwoNeverTakesOver(t *testing.T) {
 					}
 				}
 				w.Net.Heal()
-				w.Boot(data)
+				n := w.Boot(data)
+				if folder == "its own" {
+					if !w.Eventually(wait, func() bool { return slices.Contains(w.Hosts(m), n) }) {
+						w.Fail("the match does not continue from its file")
+					}
+					wantAllToPlay(w)
+					return
+				}
 				if w.Eventually(wait, func() bool { return len(w.Hosts(m)) > 0 }) {
 					w.Fail("the match continues from an earlier tick")
 				}
@@ -171,6 +178,7 @@ func TestSimOutdatedStandbyOfTwoNeverTakesOver(t *testing.T) {
 
 // A node starts on a copy of the owner's folder, and meets a standby that has been cut off from the owner.
 func TestSimCopyOfAFolderMakesNoSecondOwner(t *testing.T) {
+	skipShort(t)
 	twoNodes(t, 1, func(w *simtest.DiskWorld) {
 		m := w.Matches[0]
 		owner, _ := pairOf(w, m)
@@ -178,7 +186,7 @@ func TestSimCopyOfAFolderMakesNoSecondOwner(t *testing.T) {
 		w.Partition(owner.ID)
 		w.Boot(data)
 		w.Partition(owner.ID)
-		if w.Eventually(10*time.Second, func() bool { return len(w.Hosts(m)) != 1 }) {
+		if w.Eventually(25*time.Second, func() bool { return len(w.Hosts(m)) != 1 }) {
 			w.Fail("the match runs on %d nodes", len(w.Hosts(m)))
 		}
 		w.Net.Heal()

@@ -28,8 +28,8 @@ type storing struct {
 	expected []string // heirs from the start until the first search, whose standby need not wait for the disk
 }
 
-// storesTicks reports whether this node writes matches without a witness to its disk.
-func (f *Failover) storesTicks() bool { return f.cfg.Marks != nil && f.host.Durable() }
+// storesTicks reports whether this node has a disk for the matches without a witness.
+func (f *Failover) storesTicks() bool { return f.cfg.Marks != nil }
 
 // fewOthers returns the other nodes that answer, and whether they are too few for a standby and a witness.
 func (f *Failover) fewOthers() (nodes []string, few bool) {
@@ -40,7 +40,7 @@ func (f *Failover) fewOthers() (nodes []string, few bool) {
 // firstStoring returns how a term begins. After a failover the disk begins with the next tick, because players wait.
 func (g *group) firstStoring(takeover bool) storing {
 	l := g.guard.List()
-	if !g.f.storesTicks() || l.Witness != "" || takeover && l.Standby == "" {
+	if !g.f.storesTicks() || l.Witness != "" || takeover && l.Standby == "" && !g.inherited {
 		return storing{}
 	}
 	others, few := g.f.fewOthers()

@@ -90,7 +90,7 @@ func (g *group) keepCopy(source *replica.Source) bool {
 
 // dropCopy throws the copy away.
 func (g *group) dropCopy() {
-	g.standby = nil
+	g.standby, g.inherited = nil, false
 	g.setCopied(false)
 }
 

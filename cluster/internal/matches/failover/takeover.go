@@ -184,7 +184,7 @@ func (g *group) continueMatch(r guard.Record) error {
 	}
 	cfg := loop.Config{ID: g.match, Epoch: r.Since, Game: def, LastTick: g.stepped, OwnerLost: g.ownerLost}
 	// The match has not run meanwhile, and the marks may be those of a snapshot, after which players have seen more.
-	cfg.Restored, g.inherited = g.inherited, false
+	cfg.Restored = g.inherited
 	g.config = g.config.WithToken()
 	over.ResumeMode(g.mode)
 	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {

@@ -10,7 +10,7 @@
 // cluster the other nodes are asked about such a file until it can be removed, continued or reported as lost
 // (settle.go). A state becomes a marker again before its match continues there (resume.go). A state that this program
 // cannot load is kept (versions.go). A world also has a file with its history, which outlasts it
-// (history.go).
+// (history.go). One with checkpoints may have a tail (tail.go).
 //
 // Match files are only appended to. To start over, one is written under the suffix ".new", and renamed once it is
 // synced. A crash may leave both.
@@ -65,6 +65,8 @@ type Store struct {
 
 	mu           sync.Mutex // guards the following
 	files        map[string]*keeper
+	tails        map[string]*keeper
+	earlierTails map[string]*matchfile.Description
 	pending      map[string]*unsettled
 	parked       map[string]uint32 // terms of the matches that this process has parked
 	unsaved      map[string][]byte // files with the state of a match that has left, which the disk did not take
@@ -90,7 +92,8 @@ func New(cfg Config) *Store {
 		cfg: cfg, restored: make(chan struct{}), files: map[string]*keeper{}, pending: map[string]*unsettled{},
 		parked: map[string]uint32{}, unsaved: map[string][]byte{}, asleep: map[string]*sleeper{},
 		seats: map[string][]string{}, unknown: map[string]bool{}, halting: map[string]int{},
-		endedWorlds: map[string]time.Time{},
+		endedWorlds: map[string]time.Time{}, tails: map[string]*keeper{},
+		earlierTails: map[string]*matchfile.Description{},
 	}
 	s.life, s.end = context.WithCancel(cfg.Peers.Life())
 	return s
@@ -118,6 +121,9 @@ func (s *Store) FileOf(match string) inquiry.FileInfo {
 		return inquiry.FileInfo{Exists: true, State: u.HasState(), Term: u.Match.Epoch}
 	case z != nil:
 		return inquiry.FileInfo{Exists: true, State: true, Term: z.term}
+	}
+	if d := s.earlierTails[match]; d != nil {
+		return inquiry.FileInfo{Exists: true, State: true, Term: d.Match.Epoch}
 	}
 	term, parked := s.parked[match]
 	return inquiry.FileInfo{Exists: parked, State: parked, Term: term}
@@ -219,7 +225,7 @@ func (s *Store) Close(ctx context.Context) {
 func (s *Store) keepers() []*keeper {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Collect(maps.Values(s.files))
+	return slices.AppendSeq(slices.Collect(maps.Values(s.files)), maps.Values(s.tails))
 }
 
 // Retry implements storage.Store.

@@ -75,7 +75,7 @@ func (f *follower) CheckpointState(tick uint32, state *loop.State) {
 func (f *follower) State(c *loop.Core, rec *journal.Record) {
 	f.Replica.State(c, rec)
 	if rec == nil {
-		f.off = f.keeper.store.cfg.Checkpoints && (c.CanSleep() || c.Header().World)
+		f.off = !f.keeper.tail && f.keeper.store.cfg.Checkpoints && (c.CanSleep() || c.Header().World)
 	}
 	if wanted := f.wanted.Load(); wanted != (f.writer != nil) && !f.off {
 		switch m := f.keeper.match.Load(); {
@@ -100,7 +100,9 @@ func (f *follower) beginLocked(w *writer, tick uint32) {
 	if m := k.match.Load(); m != nil {
 		w.released = tick - 1
 		m.Limit(w.released)
-		m.SetSynced(0)
+		if !k.tail {
+			m.SetSynced(0)
+		}
 	}
 }
 
@@ -117,7 +119,7 @@ func (f *follower) stop(m *host.Match) {
 	defer k.mu.Unlock()
 	k.writer.Store(nil)
 	k.described.Status, k.described.Anchor, k.described.Time = matchfile.Marker, "", time.Now()
-	f.named, f.ending = k.stream.Start(matchfile.AppendMarker(nil, &k.described)), true
+	f.named, f.ending = k.stream.Start(matchfile.AppendMarker(nil, &k.described)), !k.tail
 }
 
 // follow is host.Keeper.Follow.
@@ -204,7 +206,7 @@ func (f *follower) settle(m *host.Match) {
 	case p.Synced >= named:
 	case p.Failed < named || p.Err == nil:
 		return
-	case disk.RemoveLog(k.store.path(k.id)) != nil || k.store.Exists(k.id): // the stream has just renamed one
+	case disk.RemoveLog(k.path) != nil || k.store.Exists(k.id): // the stream has just renamed one
 		return
 	}
 	k.mu.Lock()

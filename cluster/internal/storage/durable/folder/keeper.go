@@ -26,6 +26,8 @@ type keeper struct {
 	store    *Store
 	id, game string
 	term     uint32 // the epoch in which the match began to run here
+	path     string
+	tail     bool // another store keeps the match, with its events and its Synced; see tail.go
 	stream   *disk.Log
 	follower *follower     // nil unless the node is durable and in a cluster
 	stored   chan struct{} // closed when the file exists, or the disk has failed
@@ -47,12 +49,7 @@ func (s *Store) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match)
 	if s.cfg.Data == "" {
 		return func(*host.Match) host.Keeper { return nil }
 	}
-	k := &keeper{
-		store: s, id: cfg.ID, game: cfg.Game.Name, term: max(cfg.Epoch, 1),
-		described: matchfile.Description{Status: matchfile.Marker, Spec: o.Spec, Key: o.Key},
-		stored:    make(chan struct{}), done: make(chan struct{}),
-	}
-	k.stream = disk.NewLog(disk.LogConfig{Path: s.path(k.id), Create: s.cfg.Create, Changed: k.diskChanged})
+	k := s.newKeeper(cfg, o, s.path(cfg.ID))
 	if s.cfg.Events {
 		cfg.Emit = k.emit
 	}
@@ -66,6 +63,16 @@ func (s *Store) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match)
 		cfg.Replica = k.follower
 	}
 	return k.start
+}
+
+func (s *Store) newKeeper(cfg *loop.Config, o host.Origin, path string) *keeper {
+	k := &keeper{
+		store: s, id: cfg.ID, game: cfg.Game.Name, term: max(cfg.Epoch, 1), path: path,
+		described: matchfile.Description{Status: matchfile.Marker, Spec: o.Spec, Key: o.Key},
+		stored:    make(chan struct{}), done: make(chan struct{}),
+	}
+	k.stream = disk.NewLog(disk.LogConfig{Path: path, Create: s.cfg.Create, Changed: k.diskChanged})
+	return k
 }
 
 func (k *keeper) start(m *host.Match) host.Keeper {
@@ -110,7 +117,7 @@ func (k *keeper) run(before []<-chan struct{}) {
 		case now := <-ticker.C:
 			seconds++
 			k.describe(m)
-			if k.writer.Load() == nil && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
+			if k.isMarker() && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
 				k.stream.Append(matchfile.AppendClock(nil, now), false)
 			}
 			if k.follower != nil {
@@ -121,11 +128,18 @@ func (k *keeper) run(before []<-chan struct{}) {
 		case <-m.MembersChanged(): // at once: their folders are known only while they run
 			k.describe(m)
 		case <-m.Gone(): // its result, if it has one, is on the disk
-			k.finish(m)
+			if k.tail {
+				k.finishTail()
+			} else {
+				k.finish(m)
+			}
 			return
 		}
 	}
 }
+
+// isMarker reports whether the file is a marker that must exist.
+func (k *keeper) isMarker() bool { return !k.tail && k.writer.Load() == nil }
 
 // describe updates the description if a round has ended, or players or nodes have changed, so that the result of a lost
 // match says as much as possible.
@@ -136,7 +150,7 @@ func (k *keeper) describe(m *host.Match) {
 	was := k.described
 	k.mu.Unlock()
 	nodes, members := k.companions(p, &was)
-	restart, next := k.writer.Load() == nil && k.stream.NeedsStart(), was.Epoch
+	restart, next := k.isMarker() && k.stream.NeedsStart(), was.Epoch
 	if k.follower != nil && k.follower.wanted.Load() {
 		next = epoch.AfterCrashing(p.Epoch)
 	}
@@ -152,9 +166,9 @@ func (k *keeper) describe(m *host.Match) {
 	defer k.mu.Unlock()
 	k.described.Match, k.described.Nodes, k.described.Members, k.described.Time = summary, nodes, members, time.Now()
 	k.described.Epoch = next
-	if restart && k.writer.Load() == nil {
+	if restart && k.isMarker() {
 		k.stream.Start(matchfile.AppendMarker(nil, &k.described))
-	} else {
+	} else if !k.tail || k.writer.Load() != nil {
 		k.stream.Append(matchfile.AppendDescription(nil, &k.described), false)
 	}
 }

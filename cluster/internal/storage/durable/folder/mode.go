@@ -29,7 +29,11 @@ func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 	return w.standby != nil && w.standby.follow(c, rec)
 }
 
-// replaysInCluster stores a tick as the match is replicated. It verifies records only while no other node does.
+// verifyAfter is the number of seconds without a standby after which a node in a cluster verifies records itself. A
+// match that has just started or failed over usually has one by then, and is spared the load of a copy.
+const verifyAfter = 5
+
+// replaysInCluster stores a tick as the match is replicated.
 func (w *writer) replaysInCluster(c *loop.Core, rec *journal.Record) bool {
 	var p host.Protection
 	if m := w.match.Load(); m != nil {
@@ -37,7 +41,11 @@ func (w *writer) replaysInCluster(c *loop.Core, rec *journal.Record) bool {
 	}
 	records := p.Epoch != 0 && (p.Mode == replica.Replayed || p.Mode == replica.Returned) &&
 		!w.diverges() && !storage.TurnBased(c)
-	switch verifies := records && p.Standby == ""; {
+	w.alone++
+	if p.Standby != "" {
+		w.alone = 0
+	}
+	switch verifies := records && w.alone > verifyAfter*uint32(c.Header().Hz); {
 	case verifies && w.standby == nil:
 		w.useRecords(p.Mode)
 	case !verifies && w.standby != nil:

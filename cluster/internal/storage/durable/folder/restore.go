@@ -29,6 +29,9 @@ func (s *Store) Restore() (keyed []results.Result) {
 	if s.cfg.Data == "" {
 		return nil
 	}
+	if s.cfg.Checkpoints {
+		s.restoreTails()
+	}
 	all, err := IDs(s.cfg.Data)
 	if err != nil {
 		s.cfg.Log.Error("matches from the previous run not restored", "err", err)
@@ -261,10 +264,12 @@ func (s *Store) readLog(id string) ([]byte, error) {
 			return next, nil
 		}
 	}
-	return disk.ReadLog(s.path(id), func(file []byte) bool {
-		_, err := matchfile.Decode(file)
-		return err == nil
-	})
+	return disk.ReadLog(s.path(id), decodes)
+}
+
+func decodes(file []byte) bool {
+	_, err := matchfile.Decode(file)
+	return err == nil
 }
 
 // lose gives a match that cannot continue its result, and removes its file.

@@ -40,6 +40,7 @@ type writer struct {
 	budget  replaycost.Budget
 	owes    bool // a tick that loop.Core.Confirms is stored only as a record
 	hz      uint32
+	alone   uint32 // in a cluster: ticks since the match last had a standby
 	buf     []byte // blocks that the stream has not been given
 	defers  bool   // the tick at hand is deferred
 	idle    storage.IdleTimer
@@ -105,7 +106,7 @@ func (w *writer) Checkpoint(tick uint32, _ []byte) {
 func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	now, tick, sleeps := time.Now(), c.Tick(), c.CanSleep()
 	var emitted []results.Event
-	if rec != nil && w.store.cfg.Events {
+	if rec != nil && w.store.cfg.Events && !w.tail {
 		for _, e := range c.EmittedAfter(tick - 1) {
 			emitted = append(emitted, results.NewEvent(w.id, w.game, e))
 		}
@@ -286,7 +287,7 @@ func (w *writer) releaseStored(m *host.Match) (synced bool) {
 // announceLocked lets the calls, transfers and saves of the synced ticks go, and reports whether there are new such
 // ticks. During a backup they wait, because it may have taken the file without them.
 func (w *writer) announceLocked(m *host.Match) bool {
-	if w.barred || w.synced == m.Synced() {
+	if w.tail || w.barred || w.synced == m.Synced() {
 		return false
 	}
 	if w.barred = w.store.cfg.Barrier.Closed(); !w.barred {

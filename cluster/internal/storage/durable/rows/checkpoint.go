@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/storage/durable/folder"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/game/journal"
@@ -30,6 +31,7 @@ type checkpointer struct {
 	// static
 	store   *Store
 	origin  host.Origin
+	tail    *folder.Tail  // may be nil
 	wake    chan struct{} // room for one
 	stopped chan struct{} // closed when the loop of the match has stopped, and no write is in progress
 
@@ -66,7 +68,7 @@ func (s *Store) Keep(cfg *loop.Config, o host.Origin) (started func(*host.Match)
 		return func(*host.Match) host.Keeper { return nil }
 	}
 	k := &checkpointer{store: s, origin: o, wake: make(chan struct{}, 1), stopped: make(chan struct{})}
-	cfg.Observe = k.observe
+	k.tail, cfg.Observe = s.cfg.Folder.KeepTail(cfg, o), k.observe
 	return k.start
 }
 
@@ -77,6 +79,7 @@ func (k *checkpointer) start(m *host.Match) host.Keeper {
 	s := k.store
 	s.cfg.Folder.Disown(m.ID())
 	m.SetSynced(0)
+	k.tail.Start(m)
 	k.match.Store(m)
 	s.unused.Store(false)
 	s.mu.Lock()
@@ -153,7 +156,7 @@ func (k *checkpointer) limitLocked() {
 			limit = min(limit, x.hold-1)
 		}
 	}
-	if m := k.match.Load(); m != nil {
+	if m := k.match.Load(); m != nil && k.tail == nil { // a world has no moves, and its tail sets the limit
 		m.Limit(limit)
 	}
 }
@@ -262,8 +265,11 @@ func (k *checkpointer) Await() {}
 // Revives implements host.Keeper.
 func (k *checkpointer) Revives() bool { return true }
 
-// Follow implements host.Keeper. The row has only checkpoints.
-func (k *checkpointer) Follow(bool, []string, func()) bool { return true }
+// Follow implements host.Keeper.
+func (k *checkpointer) Follow(on bool, _ []string, _ func()) (ready bool) {
+	k.tail.Follow(on)
+	return true
+}
 
 // Seal implements host.Keeper. While the database is down it waits, unless the node stops. A turn-based match does not
 // wait if this node sees most of the cluster: like its moves, its result goes ahead, and keeps it from being revived.

@@ -44,6 +44,7 @@ func (s *Store) Start() {
 	every(renewEvery, s.renew)
 	every(pollEvery, s.poller())
 	every(pollEvery, func() { s.flush(s.life) })
+	every(pollEvery, s.uploadTails)
 	every(upgradeEvery, s.upgrader())
 	every(6*countEvery, s.countSleepers)
 	every(renewEvery, s.regionAssigner())

@@ -120,7 +120,7 @@ func (s *Store) continueDue(row store.Match) {
 	if !row.Asleep {
 		taken, unsure := s.cfg.Inquiry.Ask(ctx, row.ID, nil)
 		switch {
-		case unsure:
+		case unsure, s.cfg.Folder.EarlierTails()[row.ID] != nil:
 			return
 		case taken: // a node has its result
 			_, _ = s.endRow(ctx, row.ID, row.FencingToken)

@@ -12,6 +12,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 func skipShort(t *testing.T) {
@@ -86,6 +87,37 @@ func TestSimTwoNodesCrashDuringAHandover(t *testing.T) {
 			awaitPairs(w)
 		}
 	})
+}
+
+// A world has checkpoints, but the last of them is some seconds old.
+func TestSimWorldOfTwoNodesOutlastsADoubleFault(t *testing.T) {
+	skipShort(t)
+	for name, fault := range doubleFaults {
+		t.Run(name, func(t *testing.T) {
+			simtest.Seeds(t, 1, func(sim *simtest.World) {
+				w := sim.OpenRealm(false, false)
+				w.BootCluster("", "")
+				m := &simtest.Match{ID: w.Found("town", 100)}
+				w.Stay("ada", "realm", "town")
+				for range 2 {
+					time.Sleep(15 * time.Second)
+					owner, standby := pairOf(w.DiskWorld, m)
+					h := owner.Host.Get(m.ID)
+					bootInAnyOrder(w.DiskWorld, fault(w.DiskWorld, owner, standby))
+					if !w.Eventually(2*time.Minute, func() bool { return len(w.Hosts(m)) > 0 }) {
+						w.T.Fatalf("the world does not continue%s", w.Dump(m))
+					}
+					// Quiet ticks are held back, since nobody sees anything of them.
+					seen, quiet := h.Info().Tick, uint32(h.Config().Hz)*uint32(loop.MaxQuiet/time.Second)
+					if first := w.Hosts(m)[0].Host.Get(m.ID).First; first+quiet < seen {
+						w.Fail("the world continues at tick %d, and had reached %d", first, seen)
+					}
+					w.WantWorld("town", m.ID, 100)
+					w.Stay("ada", "realm", "town")
+				}
+			})
+		})
+	}
 }
 
 // No other node can have continued a match without a standby, so it needs none to come back.
@@ -207,7 +239,8 @@ func TestSimSnapshotOfOneOfTwoNodes(t *testing.T) {
 				w.Partition(standby.ID)
 				time.Sleep(20 * time.Second)
 				crashed := w.Crash(owner)[0]
-				if err := os.Rename(filepath.Join(crashed, marks.Anchor), filepath.Join(snapshot, marks.Anchor)); err != nil {
+				err := os.Rename(filepath.Join(crashed, marks.Anchor), filepath.Join(snapshot, marks.Anchor))
+				if err != nil {
 					w.T.Fatal(err)
 				}
 				w.Net.Heal()

@@ -96,7 +96,8 @@ func (f *follower) State(c *loop.Core, rec *journal.Record) {
 func (f *follower) beginLocked(w *writer, tick uint32) {
 	k := f.keeper
 	k.writer.Store(w)
-	k.described.Status, k.described.Anchor, f.ending = matchfile.GivenUp, k.store.cfg.Anchor, false
+	k.described.Status, k.described.Anchor = matchfile.GivenUp, k.store.cfg.Anchor
+	f.ending = false
 	if m := k.match.Load(); m != nil {
 		w.released = tick - 1
 		m.Limit(w.released)
@@ -118,7 +119,8 @@ func (f *follower) stop(m *host.Match) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.writer.Store(nil)
-	k.described.Status, k.described.Anchor, k.described.Time = matchfile.Marker, "", time.Now()
+	k.described.Status, k.described.Anchor = matchfile.Marker, ""
+	k.described.Time = time.Now()
 	f.named, f.ending = k.stream.Start(matchfile.AppendMarker(nil, &k.described)), !k.tail
 }
 

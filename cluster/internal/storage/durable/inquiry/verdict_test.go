@@ -10,7 +10,8 @@ import (
 )
 
 func TestJudgeAFileThatHasFollowedItsMatch(t *testing.T) {
-	self, other, fresh := claim{Node: "o2"}, claim{Node: "s2", Folder: "fs"}, claim{Node: "x", Folder: "fx"}
+	self := claim{Node: "o2"}
+	other, fresh := claim{Node: "s2", Folder: "fs"}, claim{Node: "x", Folder: "fx"}
 	for name, c := range map[string]struct {
 		heirs  []string
 		claims []claim

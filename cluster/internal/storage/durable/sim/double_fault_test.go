@@ -210,7 +210,8 @@ func TestSimFailingDisksOfTwoNodesStopNeitherPlayNorADrain(t *testing.T) {
 		if !w.Eventually(20*time.Second, func() bool { return w.AllProtected() == nil }) {
 			w.Fail("%v", w.AllProtected())
 		}
-		if time.Sleep(time.Second); statesOnDisk(w) > 0 {
+		time.Sleep(time.Second)
+		if statesOnDisk(w) > 0 {
 			w.Fail("an outdated state stays")
 		}
 		w.ShutDown(0, nodes[0])

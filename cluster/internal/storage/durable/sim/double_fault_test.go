@@ -98,7 +98,7 @@ func TestSimWorldOfTwoNodesOutlastsADoubleFault(t *testing.T) {
 				w := sim.OpenRealm(false, false)
 				w.BootCluster("", "")
 				m := &simtest.Match{ID: w.Found("town", 100)}
-				w.Stay("ada", "realm", "town")
+				ada, _ := w.Stay("ada", "realm", "town")
 				for range 2 {
 					time.Sleep(15 * time.Second)
 					owner, standby := pairOf(w.DiskWorld, m)
@@ -113,7 +113,9 @@ func TestSimWorldOfTwoNodesOutlastsADoubleFault(t *testing.T) {
 						w.Fail("the world continues at tick %d, and had reached %d", first, seen)
 					}
 					w.WantWorld("town", m.ID, 100)
-					w.Stay("ada", "realm", "town")
+					ada.Cancel() // or that client would take the seat back from the next one
+					<-ada.Done
+					ada, _ = w.Stay("ada", "realm", "town")
 				}
 			})
 		})

@@ -148,7 +148,8 @@ func DynamicReadSave(ctx context.Context, n *Node, player, name string, t reflec
 
 // UpdateSave is like [Node.UpdateSave], but for a JSON save, which it loads like [ReadSave]. If the save does not
 // decode into T, UpdateSave returns an error and leaves it unchanged. If a later version of the game has written the
-// save, or T lacks a field of the game's structs.PlayerSave, the members that T lacks are kept.
+// save, T lacks a field of the game's structs.PlayerSave, or games share the save and one of them has none, the members
+// that T lacks are kept.
 //
 // It returns [ErrNoSave] for a player without a save, and does not call change.
 func UpdateSave[T any](ctx context.Context, n *Node, player, name string, change func(save *T) error) error {

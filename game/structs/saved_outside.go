@@ -26,7 +26,8 @@ func OpenSave(games []game.Def, stored []byte, writer int, save any) (encode fun
 	if by == earlierVersion {
 		err = checkArrays(t, stored)
 	}
-	if by == laterVersion || slices.ContainsFunc(games, func(def game.Def) bool { return savesMore(def, t) }) {
+	mayHaveMore := func(def game.Def) bool { return def.MergedSaves || savesMore(def, t) }
+	if by == laterVersion || slices.ContainsFunc(games, mayHaveMore) {
 		later = data
 	}
 	if err := cmp.Or(err, checkConverter(t), loadSave(data, save)); err != nil {

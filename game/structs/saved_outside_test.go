@@ -33,3 +33,19 @@ func TestOpenSaveWithASmallerTypeKeepsTheRest(t *testing.T) {
 		}
 	}
 }
+
+// The other game has no PlayerSave, so its members are in no type that the server knows.
+func TestOpenSaveKeepsTheMembersOfAnotherGame(t *testing.T) {
+	const stored = `{"Gold":1,"Keys":2}`
+	for merged, want := range map[bool]string{false: `{"Gold":0}`, true: `{"Gold":0,"Keys":2}`} {
+		var save struct{ Gold int }
+		encode, err := structs.OpenSave([]game.Def{{Saves: true, MergedSaves: merged}}, []byte(stored), 0, &save)
+		if err != nil {
+			t.Fatal(err)
+		}
+		save.Gold--
+		if got, err := encode(); string(got) != want {
+			t.Errorf("merged %v: %s, %v; want %s", merged, got, err, want)
+		}
+	}
+}

@@ -65,6 +65,19 @@ func Decode(file []byte) (*File, error) {
 	return f, nil
 }
 
+// Intact returns the blocks of a file that Decode reads, without a damaged or torn rest.
+func Intact(file []byte) []byte {
+	f, size := &File{}, min(len(magic), len(file))
+	_ = blockfile.Scan(file, magic, func(k blockfile.Kind, b []byte) error { // Decode reports the error
+		err := f.read(k, b)
+		if err == nil {
+			size += blockfile.HeadSize + len(b)
+		}
+		return err
+	})
+	return file[:size]
+}
+
 func (f *File) read(k blockfile.Kind, b []byte) error {
 	switch {
 	case k == kindConfirmed:

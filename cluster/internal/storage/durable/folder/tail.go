@@ -1,7 +1,7 @@
 package folder
 
 import (
-	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -106,10 +106,13 @@ func (s *Store) restoreTails() {
 		if _, err := disk.ReadLog(path, decodes); err == nil {
 			_ = os.Rename(path, s.tailPath(id, earlierSuffix)) // else the world goes back to its checkpoint
 		}
-		switch f, _, err := s.ReadTail(id); {
+		switch f, file, err := s.readTail(id); {
 		case err == nil && f.Unreadable != nil:
 			s.cfg.Log.Error(leftInPlace, "match", id, "err", f.Unreadable)
 		case err == nil && f.Followed() && f.Anchor == s.cfg.Anchor && f.Match.ID == id:
+			if f.Damage != nil {
+				s.SetAside(id, file, fmt.Errorf("intact only up to tick %d: %w", f.LastTick(), f.Damage))
+			}
 			s.mu.Lock()
 			s.earlierTails[id] = new(f.Description) // without the state
 			s.mu.Unlock()
@@ -127,13 +130,18 @@ func (s *Store) EarlierTails() map[string]*matchfile.Description {
 	return maps.Clone(s.earlierTails)
 }
 
-// ReadTail reads one of the EarlierTails.
+// ReadTail reads the intact part of one of the EarlierTails. A power cut may have damaged its last write.
 func (s *Store) ReadTail(world string) (f *matchfile.File, file []byte, err error) {
+	f, file, err = s.readTail(world)
+	return f, matchfile.Intact(file), err
+}
+
+func (s *Store) readTail(world string) (f *matchfile.File, file []byte, err error) {
 	if file, err = os.ReadFile(s.tailPath(world, earlierSuffix)); err != nil {
 		return nil, nil, err
 	}
 	f, err = matchfile.Decode(file)
-	return f, file, errors.Join(err, f.Damage)
+	return f, file, err
 }
 
 // RemoveTail removes one of the EarlierTails.

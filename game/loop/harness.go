@@ -143,7 +143,8 @@ func (m *Match) tryTested(rec *journal.Record) error {
 	if err := m.applyOnce(rec); err != nil {
 		return err
 	}
-	if rows := m.core.world.(HarnessGame).Collect(); rows != nil {
+	tested, _ := hosting.Find[HarnessGame](m.core.world) // a harness has no other
+	if rows := tested.Collect(); rows != nil {
 		return m.checkTexts(rows)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package scripted
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,10 @@ const (
 	// unless they declare at most smallBody. Bytes count as they arrive, so that nobody reserves what they do not send.
 	smallBody   = 64 << 10
 	maxUploaded = 128 << 20
+
+	// Those that are already open then get beyond smallBody only with a reservation for their rest, and otherwise wait.
+	// Without reservations, all could be waiting for each other.
+	maxReserved = 128 << 20
 )
 
 var errTooLarge = fmt.Errorf("%w: the limit is %d MiB", admin.ErrTooLarge, maxBody>>20)
@@ -27,6 +32,10 @@ var errTooLarge = fmt.Errorf("%w: the limit is %d MiB", admin.ErrTooLarge, maxBo
 type uploads struct {
 	bytes   atomic.Int64  // that open requests have sent
 	refused atomic.Uint64 // requests
+
+	mu       sync.Mutex    // guards the following
+	reserved int64         // bytes
+	freed    chan struct{} // closed when there may be room again; nil while nobody waits
 }
 
 // hasBody is false for GET and HEAD, since a Request with these has none.
@@ -47,13 +56,45 @@ func (u *uploads) admit(r *http.Request) error {
 	return nil
 }
 
+// room lets an open request read on, and returns what it has reserved for that. Or it returns what to wait for.
+func (u *uploads) room(rest int64) (reserved int64, wait <-chan struct{}) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	switch {
+	case u.bytes.Load() < maxUploaded:
+		return 0, nil
+	case u.reserved+rest <= maxReserved:
+		u.reserved += rest
+		return rest, nil
+	case u.freed == nil:
+		u.freed = make(chan struct{})
+	}
+	return 0, u.freed
+}
+
+// release takes back the bytes that a request has sent and reserved.
+func (u *uploads) release(sent, reserved int64) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	left := u.bytes.Add(-sent)
+	u.reserved -= reserved
+	if u.freed != nil && (reserved > 0 || left < maxUploaded) {
+		close(u.freed)
+		u.freed = nil
+	}
+}
+
 // open replaces the body of a request. The caller must call abort before its handler returns.
 func (u *uploads) open(w http.ResponseWriter, r *http.Request, limit *patience) *upload {
-	b := &upload{all: u, conn: http.NewResponseController(w), limit: limit}
+	b := &upload{all: u, conn: http.NewResponseController(w), limit: limit, most: maxBody}
+	b.ctx, b.cancel = context.WithCancel(r.Context())
 	if !hasBody(r) {
 		b.ended.Store(true)
 		r.ContentLength, r.TransferEncoding = 0, nil
 		return b
+	}
+	if r.ContentLength > 0 {
+		b.most = r.ContentLength
 	}
 	_ = b.conn.EnableFullDuplex() // fails only where there is no connection
 	b.source = http.MaxBytesReader(w, r.Body, maxBody)
@@ -67,11 +108,16 @@ type upload struct {
 	conn   *http.ResponseController
 	limit  *patience
 	source io.Reader
+	most   int64       // bytes that it can have
 	ended  atomic.Bool // source has returned an error or io.EOF, or there is none
 
-	mu   sync.Mutex // held during a read; guards the following
-	size int64
-	err  error // of all further reads
+	ctx    context.Context // ends a wait for room
+	cancel context.CancelFunc
+
+	mu       sync.Mutex // held during a read; guards the following
+	size     int64
+	reserved int64
+	err      error // of all further reads
 }
 
 func (b *upload) Read(p []byte) (n int, err error) {
@@ -82,6 +128,10 @@ func (b *upload) Read(p []byte) (n int, err error) {
 	}
 	b.limit.pause() // the listener limits the wait for the client
 	defer b.limit.restart()
+	b.err = b.awaitRoom()
+	if b.err != nil {
+		return 0, b.err
+	}
 	n, b.err = b.source.Read(p)
 	b.size += int64(n)
 	b.all.bytes.Add(int64(n))
@@ -89,12 +139,35 @@ func (b *upload) Read(p []byte) (n int, err error) {
 	return n, b.err
 }
 
-// failure returns what the client has done wrong, if anything.
+// awaitRoom returns admin.ErrBusy if no other upload has made room for routeTimeout. The caller holds mu.
+func (b *upload) awaitRoom() error {
+	for b.size >= smallBody && b.reserved == 0 {
+		reserved, wait := b.all.room(b.most - b.size)
+		if wait == nil {
+			b.reserved = reserved
+			return nil
+		}
+		select {
+		case <-wait:
+		case <-b.ctx.Done():
+			return b.ctx.Err()
+		case <-time.After(routeTimeout):
+			b.all.refused.Add(1)
+			return admin.ErrBusy
+		}
+	}
+	return nil
+}
+
+// failure returns why the body could not be read, if so.
 func (b *upload) failure() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, exceeded := errors.AsType[*http.MaxBytesError](b.err); exceeded {
 		return errTooLarge
+	}
+	if errors.Is(b.err, admin.ErrBusy) {
+		return b.err
 	}
 	if b.err != nil && b.err != io.EOF {
 		return fmt.Errorf("%w: its body is incomplete, or has arrived too slowly", admin.ErrInvalid)
@@ -124,10 +197,12 @@ func (b *upload) abort() {
 
 // detach waits for the proxy's read, and makes its further ones fail.
 func (b *upload) detach() {
+	b.cancel()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.all.bytes.Add(-b.size)
-	b.size, b.err = 0, http.ErrBodyReadAfterClose
+	b.all.release(b.size, b.reserved)
+	b.size, b.reserved = 0, 0
+	b.err = http.ErrBodyReadAfterClose
 }
 
 // patience is a timer for a route, which does not run while the node waits for the client. Any goroutine may use it.

@@ -34,6 +34,86 @@ func TestUploadsAreRefusedBeforeTheyAreRead(t *testing.T) {
 	}
 }
 
+// A crowd is more of the largest uploads than fit, which were all admitted before any had sent a byte.
+type crowd struct {
+	uploads
+	bodies []*upload
+	done   chan *upload // whose reading has ended
+}
+
+func newCrowd(t *testing.T) *crowd {
+	const size = 64
+	c := &crowd{done: make(chan *upload, size)}
+	data := make([]byte, maxBody)
+	for range size {
+		r := httptest.NewRequest("POST", "/", bytes.NewReader(data))
+		succeed(t, c.admit(r))
+		c.bodies = append(c.bodies, c.open(httptest.NewRecorder(), r, newPatience(routeTimeout, func() {})))
+	}
+	for _, body := range c.bodies {
+		go func() {
+			_, _ = io.Copy(io.Discard, body) // failure has the error
+			c.done <- body
+		}()
+	}
+	return c
+}
+
+func (c *crowd) wantEmpty(t *testing.T) {
+	t.Helper()
+	if c.bytes.Load() != 0 || c.reserved != 0 {
+		t.Errorf("%d bytes are still counted, and %d reserved", c.bytes.Load(), c.reserved)
+	}
+}
+
+func TestAdmittedUploadsWaitForEachOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCrowd(t)
+		for range c.bodies {
+			time.Sleep(routeTimeout / 100)
+			if sent := c.bytes.Load(); sent > maxUploaded+maxReserved+int64(2*smallBody*len(c.bodies)) {
+				t.Errorf("open requests have sent %d MiB", sent>>20)
+			}
+			body := <-c.done
+			if err := body.failure(); err != nil || body.size != maxBody {
+				t.Errorf("%d bytes have been read: %v", body.size, err)
+			}
+			body.abort()
+		}
+		c.wantEmpty(t)
+	})
+}
+
+func TestUploadsDoNotWaitForEver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCrowd(t)
+		time.Sleep(routeTimeout + time.Second)
+		busy := uint64(0)
+		for range c.bodies {
+			if errors.Is((<-c.done).failure(), admin.ErrBusy) {
+				busy++
+			}
+		}
+		if busy == 0 || busy != c.refused.Load() {
+			t.Errorf("%d uploads are refused, and %d counted", busy, c.refused.Load())
+		}
+	})
+}
+
+func TestAWaitingUploadEndsWithItsRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, began := newCrowd(t), time.Now()
+		synctest.Wait()
+		for _, body := range c.bodies {
+			body.abort()
+		}
+		if waited := time.Since(began); waited != 0 {
+			t.Errorf("that took %v", waited)
+		}
+		c.wantEmpty(t)
+	})
+}
+
 // slowReader takes an hour for each read.
 type slowReader struct{ io.Reader }
 

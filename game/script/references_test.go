@@ -60,6 +60,14 @@ const acts = {
     }
     return 'right';
   },
+  revive(m) {
+    const rat = m.rats[1] = new Rat({ id: 5000, target: m.heroes[1] }), hero = rat.target, { id } = hero;
+    const missing = () => Array.from({ length: 99 }, () => rat.target).every((target) => target === null);
+    m.heroes[1] = new Hero({ id: 5001 });
+    const replaced = [missing(), (m.heroes[1] = hero) === rat.target];
+    hero.id = 5001;
+    return [...replaced, missing(), (hero.id = id) === rat.target?.id];
+  },
   forget: (m) => [(m.rats[0].target = null)],
   wrongClass: (m) => (m.rats[0].target = m.rats[0]),
   wrongType: (m) => (m.rats[0].target = 2),
@@ -82,7 +90,7 @@ func TestAReferenceReadsAsItsElement(t *testing.T) {
 		{"guard", `""`}, {"guarded", `"2"`},
 		{"remove", "[2,null]"}, {"look", "[null,[null],false]"}, {"restore", "2"}, {"look", "[5,[5,null],true]"},
 		{"build", `""`}, {"walk", "[[{from:{size:3},to:{size:4}},{from:null,to:{size:3}}],6]"}, {"melt", "[null]"},
-		{"churn", "right"},
+		{"churn", "right"}, {"revive", "[true,true,true,true]"},
 	} {
 		expect(t, sim, step[0], "{}", step[1])
 		migrate(t, sim, def)

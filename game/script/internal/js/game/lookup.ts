@@ -7,39 +7,24 @@ type Element = Record<string, unknown>;
 /** An index costs as much as so many searches. So it is made, or made again, only after those. */
 const searchesPerIndex = 16;
 
-/** The places of a list's elements by their ids, when it had this length and this last element. */
-interface Places {
-  readonly byID: Map<unknown, number>;
-  length: number;
-  last: Element | undefined;
-  searches: number;
-}
-
-const placesOf = new WeakMap<Element[], Places>();
+const placesOf = new WeakMap<Element[], { byID: Map<unknown, number>; searches: number }>();
 
 /**
- * Returns the element of a list with an id. What the index has is checked. What it lacks counts as absent while the
- * list has the same length and last element, unless the caller is `expecting` it. @internal
+ * Returns the element of a list with an id. The index only says where to look first: a handler may have replaced any
+ * element or changed its id, so only a search shows that there is none. @internal
  */
-export function elementOf(list: Element[], id: string, key: unknown, expecting: boolean): Element | undefined {
+export function elementOf(list: Element[], id: string, key: unknown): Element | undefined {
   let places = placesOf.get(list);
-  if (!places) placesOf.set(list, (places = { byID: new Map(), length: -1, last: undefined, searches: 0 }));
+  if (!places) placesOf.set(list, (places = { byID: new Map(), searches: 0 }));
   const { byID } = places;
-  const place = byID.get(key);
-  if (place !== undefined && list[place]?.[id] === key) return list[place];
-  const isCurrent = places.length === list.length && places.last === list.at(-1);
-  if (place === undefined && isCurrent && !expecting) return undefined;
-  if (++places.searches === searchesPerIndex) {
-    byID.clear();
-    for (let i = list.length - 1; i >= 0; i--) byID.set(list[i]?.[id], i);
-    Object.assign(places, { length: list.length, last: list.at(-1), searches: 0 });
-  }
-  for (let i = 0; i < list.length; i++) {
-    if (list[i]?.[id] !== key) continue;
-    byID.set(key, i);
-    return list[i];
-  }
-  return undefined;
+  const known = byID.get(key);
+  if (known !== undefined && list[known]?.[id] === key) return list[known];
+  let place = 0;
+  while (place < list.length && list[place]?.[id] !== key) place++;
+  if (place === list.length) return undefined;
+  byID.set(key, place);
+  if (++places.searches % searchesPerIndex === 0) for (let i = list.length - 1; i >= 0; i--) byID.set(list[i]?.[id], i);
+  return list[place];
 }
 
 const keysOf = new WeakMap<Map<Key, object>, { byElement: Map<object, Key>; searches: number }>();

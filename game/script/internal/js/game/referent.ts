@@ -94,10 +94,10 @@ export class Referent {
     return { key: key ?? type!.shape, id, kinds, kindOf: elem!.kindOf, class: target.class };
   }
 
-  #find({ root, state }: Scope, key: unknown, expecting: boolean): Members | undefined {
+  #find({ root, state }: Scope, key: unknown): Members | undefined {
     const { id, kinds, kindOf, class: of } = this.containerIn(root);
     const all = (state as Members)[this.#name] as Members[] | Map<unknown, Members>;
-    const element = Array.isArray(all) ? elementOf(all, id!, key, expecting) : all.get(key);
+    const element = Array.isArray(all) ? elementOf(all, id!, key) : all.get(key);
     if (!kinds || !element || (of && element instanceof of)) return element;
     return kinds.has(kindOf ? kindOf(element) : element['kind']) ? element : undefined;
   }
@@ -107,7 +107,7 @@ export class Referent {
     const { id } = this.containerIn(where.root);
     if (id !== undefined) {
       const key = (element as Members)[id] as Key;
-      const found = this.#find(where, key, true);
+      const found = this.#find(where, key);
       if (found === element || (key && found?.[id] === key)) return key;
     }
     const all = (where.state as Members)[this.#name];
@@ -123,7 +123,7 @@ export class Referent {
   read(slot: Slot): object | null {
     if (!scope) return typeof slot === 'object' ? slot : null;
     const key = this.key(slot);
-    return key === null ? null : (this.#find(scope, key, false) ?? null);
+    return key === null ? null : (this.#find(scope, key) ?? null);
   }
 
   /** Returns the slot for what is assigned to a field. */

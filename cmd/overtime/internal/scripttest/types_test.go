@@ -98,3 +98,27 @@ func TestSubclassesAndReferences(t *testing.T) {
 	f.copy("zone", "game.ts", "game.test.ts")
 	f.expect(nil, "ok   game.ts\n", "ok   game.test.ts\n", "pass 3")
 }
+
+func TestJSONInSettingsIsTextOnlyFromTheServer(t *testing.T) {
+	skipIfShort(t)
+	f := newFolder(t)
+	f.o.Ticks = 10
+	f.write("game.ts", `import * as o from 'overtime/game';
+		const Level = o.struct('Level', { layout: o.json.show('all') });
+		export default o.rules(o.struct('Match', { layout: o.json.show('all') }), { def: { name: 'g', version: 1 },
+			settings: o.settings(Level, {}, (m, { layout }) => { m.layout = layout; }) });`)
+	f.write("game.test.ts", `import assert from 'node:assert/strict';
+		import { test } from 'node:test';
+		import { node, server } from 'overtime/server';
+		import { cluster, routes } from 'overtime/test';
+		import game from './game.ts';
+		test('as on a node', async () => {
+			const c = cluster(game), layout = { width: 3 };
+			routes(server({}), c);
+			const id = await node.create({ settings: { layout: JSON.stringify(layout) } });
+			assert.deepEqual(c.matches[id].state.layout, layout);
+			await assert.rejects(node.create({ settings: { layout } }), { code: 'invalid', message: /layout/i });
+			assert.deepEqual(c.match(game, { settings: { layout } }).state.layout, layout);
+		});`)
+	f.expect(nil, "ok   game.test.ts\n", "pass 1")
+}

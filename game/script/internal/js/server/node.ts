@@ -30,7 +30,7 @@ export interface MatchOptions {
   pause?: number;
   /** Seconds for which a disconnected player keeps their seat. */
   seatHold?: number;
-  /** The game's settings. */
+  /** The game's settings. As in the admin API, a field of the type `json` takes its text: use `JSON.stringify`. */
   settings?: object;
   /** Up to 16 labels of your own; `open: 'true'` admits quickplay players. */
   labels?: Record<string, string>;

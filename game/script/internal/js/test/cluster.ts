@@ -104,6 +104,11 @@ export class Cluster {
     return this.seat<Sim<S, C, I>>(this.ask('match', destination(game, to)))!.sim;
   }
 
+  /** Is `match` for `node.create`, which sends its settings without knowing their type. @internal */
+  create(game: AnyGame, name: string, settings: unknown): Sim<unknown> {
+    return this.seat<Sim<unknown>>(this.ask('match', { ...destination(game, { name }), settings }))!.sim;
+  }
+
   /**
    * Gives a player a seat in that match, with their save, unless they have one. They join in the next step. As on a
    * server, they first leave another match that has the save. It throws `Refused` if they are not let in.

@@ -193,8 +193,8 @@ export class Routes {
   }
 
   private create({ game, name, settings }: Fields): string {
-    const sim = this.cluster.match(this.game(game), { name, settings: settings && JSON.parse(settings) });
-    return String(this.cluster.matches.indexOf(sim as Sim<unknown>));
+    const sim = this.cluster.create(this.game(game), name, settings && JSON.parse(settings));
+    return String(this.cluster.matches.indexOf(sim));
   }
 
   private running(match: string): Sim<unknown> {

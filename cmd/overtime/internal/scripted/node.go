@@ -65,7 +65,7 @@ type nodeMethod func(ctx context.Context, n *cluster.Node, fields []byte) (any, 
 var nodeMethods = map[string]nodeMethod{
 	"who": method(who), "create": method(create), "place": method(place), "replayLink": method(replayLink),
 	"lookup": method(lookup), "deleteWorld": method(deleteWorld), "invoke": method(invoke), "give": method(give),
-	"readSave": method(readSave), "updateSave": method(updateSave),
+	"readSave": method(readSave), "updateSave": method(updateSave), "introduce": method(introduce),
 	"presence": method(presence), "online": method(online), "publish": method(publish),
 	"addPoints": method(points((*cluster.Node).AddPoints)), "bestPoints": method(points((*cluster.Node).BestPoints)),
 }
@@ -161,6 +161,10 @@ func lookup(ctx context.Context, n *cluster.Node, q named) (any, error) {
 
 func deleteWorld(ctx context.Context, n *cluster.Node, q named) (any, error) {
 	return nil, n.DeleteWorld(ctx, q.Game, q.Name)
+}
+
+func introduce(ctx context.Context, n *cluster.Node, q struct{ Player string }) (any, error) {
+	return nil, n.Introduce(ctx, q.Player)
 }
 
 func presence(ctx context.Context, n *cluster.Node, q struct{ IDs []string }) (any, error) {

@@ -128,7 +128,8 @@ func TestUpdateSaveRunsAgainAfterAnotherChange(t *testing.T) {
 	t.Setenv("FLAG", flag)
 	node := startTavern(t, compileInn(t, `import { existsSync, writeFileSync } from 'node:fs';
 		import { node, server } from 'overtime/server'; import { Hero } from './game.ts';
-		export default server({ async handler() {
+		export default server({ async handler(request) {
+			if (request.method === 'PUT') return node.introduce('ada').then(() => new Response('known'));
 			return Response.json(await node.updateSave(Hero, 'ada', 'hero', (hero) => {
 				if (hero.gold === 0) writeFileSync(process.env.FLAG, '');
 				while (existsSync(process.env.FLAG)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
@@ -136,7 +137,7 @@ func TestUpdateSaveRunsAgainAfterAnotherChange(t *testing.T) {
 			}));
 		} });`), t.TempDir())
 	fetch(t.Context(), "POST", node.URL(), "").want(t, 409, "no-save")
-	succeed(t, node.Introduce(t.Context(), "ada"))
+	fetch(t.Context(), "PUT", node.URL(), "").want(t, 200, "known")
 	succeed(t, node.UpdateSave(t.Context(), "ada", "hero", func([]byte) ([]byte, error) { return []byte(`{}`), nil }))
 	var wg sync.WaitGroup
 	defer wg.Wait()

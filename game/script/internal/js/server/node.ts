@@ -261,12 +261,20 @@ export const node = {
    * keys. For 90 days, a repeat gives nothing more, so call again after an error of the kind `unknown`.
    *
    * While the store is unreachable, it keeps trying: in a service until the node stops, and elsewhere for 30 s. The
-   * player must have entered a match or signed in, or `who` must have returned them.
+   * player must have entered a match or signed in, or `who` must have returned them; see also `introduce`.
    */
   async give<T>(grant: Grant<T>, player: string, value: NoInfer<T>, key: string): Promise<void> {
     if (!grant?.type) throw new TypeError('give takes a kind of grant that is made with grant(...)');
     const { type, write } = linked().copier(grant.type);
     await ask('give', { name: grant.name, player, type, value: write(value, `the value of ${grant.name}`), key });
+  },
+
+  /**
+   * Makes a player known before their first match, so that `give` accepts them. It is for the ids of your own backend.
+   * A deleted player stays deleted.
+   */
+  async introduce(player: string): Promise<void> {
+    await ask('introduce', { player });
   },
 
   /**

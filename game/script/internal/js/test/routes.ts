@@ -160,6 +160,8 @@ export class Routes {
         const grant = { name: q.name, type: q.type } as Grant<unknown>;
         return this.once('grant', q, () => cluster.give(grant, q.player, value()));
       }
+      case 'introduce':
+        return undefined; // a cluster knows every id
       case 'publish':
         return cluster.publish(topic(q.name, q.type as Type<unknown>).of(q.key!), value());
       case 'addPoints':

@@ -122,3 +122,29 @@ func TestJSONInSettingsIsTextOnlyFromTheServer(t *testing.T) {
 		});`)
 	f.expect(nil, "ok   game.test.ts\n", "pass 1")
 }
+
+func TestARouteAnswersWithTheSetsAndMapsOfASave(t *testing.T) {
+	skipIfShort(t)
+	f := newFolder(t)
+	f.o.Ticks = 10
+	f.write("game.ts", `import * as o from 'overtime/game';
+		export const Save = o.struct('Save', { seen: o.set(o.string), bags: o.map(o.string, o.list(o.set(o.int32))) });
+		const Hero = o.struct('Hero', { number: o.uint32.show('player'), save: Save });
+		export default o.rules(o.struct('Match', { heroes: o.list(Hero).show('all') }), {
+			def: { name: 'g', version: 1, saves: true }, handlers: [o.playerSave(Save)],
+			join(m, _, { number }) { m.heroes.push(Hero({ number })); } });`)
+	f.write("game.test.ts", `import assert from 'node:assert/strict';
+		import { test } from 'node:test';
+		import { node, server } from 'overtime/server';
+		import { cluster, routes } from 'overtime/test';
+		import game, { Save } from './game.ts';
+		test('as clients get them', async () => {
+			const c = cluster(game), save = { seen: new Set(['cave']), bags: new Map([['a', [new Set([1])]]]) };
+			routes(server({}), c);
+			c.setSaved(game, 'ada', save);
+			assert.deepEqual(await node.readSave(Save, 'ada', 'g'), save);
+			const changed = await node.updateSave(Save, 'ada', 'g', ({ seen }) => void seen.add('mill'));
+			assert.deepEqual(await Response.json(changed).json(), { seen: ['cave', 'mill'], bags: { a: [[1]] } });
+		});`)
+	f.expect(nil, "ok   game.test.ts\n", "pass 1")
+}

@@ -63,8 +63,13 @@ export function withTexts(shape: Shape | undefined, value: unknown, name = 'the 
   return Object.fromEntries(entries.map(([key, v]) => [key, withTexts(inner(key), v, `${shape.name}.${key}`)]));
 }
 
-/** Is JSON.stringify, but makes a Map an object and a Set an array, as the server has them. @internal */
+/** Makes a Map an object and a Set an array, as the server has them. @internal */
+export function plain(value: unknown): unknown {
+  if (value instanceof Map) return Object.fromEntries(value);
+  return value instanceof Set ? [...value] : value;
+}
+
+/** Is JSON.stringify, with each Map and Set as `plain` returns it. @internal */
 export function stringify(value: unknown): string {
-  const plain = (_: string, v: unknown) => (v instanceof Map ? Object.fromEntries(v) : v instanceof Set ? [...v] : v);
-  return JSON.stringify(value, plain) ?? '';
+  return JSON.stringify(value, (_, member: unknown) => plain(member)) ?? '';
 }

@@ -39,18 +39,18 @@ interface Language {
 
 const languages: Record<string, Language> = {
   go: {
-    version: 3,
+    version: 4,
     build(p) {
       p.create();
       p.run('web', 'npm', 'install');
       p.buildPage('web');
       p.run('.', overtime, 'build', '--out', p.built('first'));
-      p.change('hero/version.go', 'Version = 3', 'Version = 4');
-      p.change('hero/version.go', '[]uint32{1, 2}', '[]uint32{1, 2, 3}');
+      p.change('hero/version.go', 'Version = 4', 'Version = 5');
+      p.change('hero/version.go', '[]uint32{1, 2, 3}', '[]uint32{1, 2, 3, 4}');
       p.change('hero/sheet.go', 'type Sheet struct {', '$&\n\tPets int32');
       p.change('town/town.go', 'type Town struct {', '$&\n\tStatues int32');
       p.change('town/party.go', 'v.Point = m.freeSpot(t, m.Gate)', '$&\nv.Sheet.Pets++');
-      const migration = 'structs.Migration(4, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
+      const migration = 'structs.Migration(5, func(m *Town, _ *structs.Tick, _ game.Migration) { m.Statues++ }),';
       p.change('town/town.go', 'structs.Migration(2,', `${migration}\n$&`);
       p.run('.', 'go', 'build', '-o', p.built('second'));
     },

@@ -2,14 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { day, nextTime, second } from 'overtime/game';
-import { cluster, Refused } from 'overtime/test';
+import { cluster, Refused, routes } from 'overtime/test';
 import { crypt } from './crypt/crypt.ts';
 import type { Crypt, Hero } from './crypt/state.ts';
 import games from './game.ts';
+import { Said } from './hero/chat.ts';
 import { bagSize, Item, type Sheet } from './hero/sheet.ts';
 import { Notice, Parcel } from './hero/travel.ts';
 import { type Grid, isWalkable, moveTo, type Point, Tile, toward, within } from './level/level.ts';
 import { floors } from './level/maps.ts';
+import server from './server.ts';
 import { Forget } from './town/chat.ts';
 import { town, townName } from './town/town.ts';
 
@@ -136,11 +138,49 @@ test('the chat is limited, and forgets a deleted player', () => {
   const w = new World('ada', 'bob');
   for (let i = 0; i < 20; i++) w.town.send(ada, 'say', 'spam');
   w.town.call(bob, 'say', '語'.repeat(100));
+  w.settle();
   assert.equal(w.town.state.chat.length, 6);
   w.descend();
   w.flee('ada'); // which the town announces
   w.town.invoke(Forget, ["ada's account", 'ada']);
   assert.deepEqual(w.town.state.chat.map((line) => line.text), ['語'.repeat(66)]);
+});
+
+/** Returns a world with ada and bob in a crypt, and cy and dee in the town. */
+function scattered() {
+  const w = new World('ada', 'bob');
+  const below = w.descend();
+  const [cy, dee] = [w.enter('cy').player, w.enter('dee').player];
+  w.settle();
+  return { w, below, cy, dee };
+}
+
+test('the town and its crypts share the chat', () => {
+  const { w, below, cy } = scattered();
+  below.call(ada, 'say', 'help');
+  w.settle();
+  w.town.call(cy, 'say', 'coming');
+  w.settle();
+  const chat = w.town.state.chat.map(({ player, name, text }) => [player, name, text]);
+  assert.deepEqual(chat, [[0, 'ada', 'help'], [cy, 'cy', 'coming']]);
+  assert.deepEqual(below.messages(bob, Said).map((line) => line.text), ['help', 'coming']);
+});
+
+test('a whisper reaches only its recipient', () => {
+  const { w, below, cy, dee } = scattered();
+  below.call(ada, 'whisper', { to: 'cy', text: 'up' });
+  w.town.call(dee, 'whisper', { to: 'bob', text: 'down' });
+  w.settle();
+  assert.deepEqual(w.town.messages(cy, Said), [{ name: 'ada', text: 'up', private: true }]);
+  assert.deepEqual(below.messages(bob, Said), [{ name: 'dee', text: 'down', private: true }]);
+  assert.deepEqual([below.messages(ada, Said), w.town.messages(dee, Said), w.town.state.chat], [[], [], []]);
+});
+
+test('players see who else is online, but not in which match', async () => {
+  const web = routes(server, scattered().w.cluster);
+  const players = [['bob', 'crypt'], ['cy', 'town'], ['dee', 'town']].map(([id, game]) => ({ id, name: id, game }));
+  assert.deepEqual(await (await web.fetch('/online', { as: 'ada' })).json(), { players });
+  assert.equal((await web.fetch('/online')).status, 401);
 });
 
 test('a town that is loaded gets the current map and prices', () => {
@@ -175,6 +215,21 @@ test('monsters are tougher for a party, and hidden behind walls', () => {
   const together = new World('ada', 'bob').descend();
   assert.ok(together.state.monsters[0]!.health > alone.state.monsters[0]!.health);
   assert.ok(alone.view(ada).monsters.length < alone.state.monsters.length);
+});
+
+test('whoever strikes a monster last scores, also after a failover', () => {
+  const below = new World('ada', 'bob').descend();
+  below.edit((m) => {
+    m.monsters.length = 1;
+    Object.assign(m.monsters[0]!, { health: 100, maxHealth: 100 });
+    moveTo(m.monsters[0]!, m.hero(bob)!);
+  });
+  below.input(bob, { attack: true });
+  below.step();
+  below.failover();
+  below.edit((m) => m.monsters[0]!.wound(100));
+  below.step();
+  assert.deepEqual(below.state.heroes.map((h) => h.score >= 100), [false, true]);
 });
 
 /** Returns a crypt without monsters, in which ada is too far away to help bob. */

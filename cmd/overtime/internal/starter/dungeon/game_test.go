@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
@@ -33,10 +34,12 @@ type world struct {
 	*gametest.Cluster
 	t    *testing.T
 	town *gametest.Sim
+	sent map[*gametest.Sim][]gametest.Message // during the calls of send
 }
 
 func newWorld(t *testing.T, players ...string) *world {
 	w := &world{Cluster: gametest.NewCluster(town.Game(), crypt.Game()), t: t}
+	w.sent = map[*gametest.Sim][]gametest.Message{}
 	for _, id := range players {
 		var err error
 		if w.town, _, err = w.Enter(game.Destination{Name: town.Name}, game.Player{ID: id, Name: id}); err != nil {
@@ -71,7 +74,12 @@ func (w *world) send(player, command string, argument any) {
 	sim, number := w.Where(player)
 	text, _ := json.Marshal(argument)
 	sim.Command(number, append([]byte(command+" "), text...))
-	w.Run(4) // enough for a transfer
+	for range 4 { // enough for a transfer
+		w.Step()
+		for _, match := range w.Matches {
+			w.sent[match] = append(w.sent[match], match.Sent...)
+		}
+	}
 }
 
 func (w *world) saved(player string) (s hero.Sheet) {
@@ -195,6 +203,66 @@ func TestTheChatForgetsADeletedPlayer(t *testing.T) {
 	}
 	if chat := w.state().Chat; len(chat) != 1 || chat[0].Name != "bob" {
 		t.Errorf("the chat has %+v", chat)
+	}
+}
+
+// newScatteredWorld returns a world with ada and bob in a crypt, and cy and dee in the town.
+func newScatteredWorld(t *testing.T) *world {
+	w := newWorld(t, "ada", "bob", "cy", "dee")
+	m := w.state()
+	m.Villagers[0].Point = m.Gate
+	w.send("bob", "joinParty", m.Villagers[0].Party)
+	w.descend()
+	return w
+}
+
+// told counts the messages with a text that a player has been sent.
+func (w *world) told(player, text string) (n int) {
+	sim, number := w.Where(player)
+	for _, m := range w.sent[sim] {
+		if (m.To == game.All || m.To == game.Own(number)) && strings.Contains(string(m.Data), text) {
+			n++
+		}
+	}
+	return n
+}
+
+func TestTheTownAndItsCryptsShareTheChat(t *testing.T) {
+	w := newScatteredWorld(t)
+	w.send("ada", "say", "help")
+	w.send("cy", "say", "coming")
+	if chat := w.state().Chat; len(chat) != 2 || chat[0].Name != "ada" || chat[0].Text != "help" ||
+		chat[0].Player != 0 || chat[1].Player != w.state().Villagers[0].Number {
+		t.Errorf("the chat has %+v", chat)
+	}
+	if w.told("bob", "help") != 1 || w.told("bob", "coming") != 1 {
+		t.Error("bob has not got each line once")
+	}
+}
+
+func TestAWhisperReachesOnlyItsRecipient(t *testing.T) {
+	for from, to := range map[string]string{"ada": "cy", "dee": "bob"} {
+		w := newScatteredWorld(t)
+		w.send(from, "whisper", hero.Whisper{To: to, Text: "psst"})
+		for _, player := range []string{"ada", "bob", "cy", "dee"} {
+			if n := w.told(player, "psst"); (n == 1) != (player == to) || n > 1 {
+				t.Errorf("%s has got %d whispers from %s to %s", player, n, from, to)
+			}
+		}
+		if chat := w.state().Chat; len(chat) > 0 {
+			t.Errorf("the chat has %+v", chat)
+		}
+	}
+}
+
+func TestTheOnlineListHidesMatches(t *testing.T) {
+	below := []cluster.OnlineMatch{{ID: "secret", Game: "crypt"}}
+	page := cluster.OnlineList{Next: "bob", Players: []cluster.OnlinePlayer{
+		{ID: "ada", Name: "Ada", Matches: below}, {ID: "bob", Name: "Bob", Matches: below},
+	}}
+	got, _ := json.Marshal(others(page, "ada"))
+	if string(got) != `{"players":[{"id":"bob","name":"Bob","game":"crypt"}],"next":"bob"}` {
+		t.Errorf("ada gets %s", got)
 	}
 }
 

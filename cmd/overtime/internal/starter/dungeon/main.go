@@ -27,6 +27,7 @@ func main() {
 		Games:    []game.Def{town.Game(), crypt.Game()},
 		Page:     page,
 		Data:     "data", // the default of --data: a single node keeps the town, the crypts and the saves there
+		Handler:  routes,
 		OnAuth:   admit,
 		OnDelete: forget,
 	})

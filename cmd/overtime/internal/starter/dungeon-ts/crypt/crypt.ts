@@ -1,10 +1,12 @@
 // The crypt is the dungeon. Each party gets a match of its own, in which each floor is a round.
 import { arrival, playerSave, rules, sees, type Setup, type Tick } from 'overtime/game';
+import { chatKeys, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
 import { Sheet } from '../hero/sheet.ts';
 import { Descend, Notice, partySize } from '../hero/travel.ts';
 import { moveTo, Tile, tileAt, within } from '../level/level.ts';
 import { floors } from '../level/maps.ts';
+import { heard, heardWhisper, say, whisper } from './chat.ts';
 import { act, drink, helpUp, Hit, join, leave } from './hero.ts';
 import { carryHome, everybody, flee, returned, sendHome } from './home.ts';
 import { drop, Found, pickUp, unpack } from './loot.ts';
@@ -66,7 +68,8 @@ export const crypt = rules(Crypt, {
   leave,
   input: act,
   step,
-  commands: { drink, flee },
+  topics: (m) => chatKeys(m.heroes),
+  commands: { drink, flee, say, whisper },
   handlers: [
     playerSave(Sheet),
     unpack,
@@ -75,6 +78,8 @@ export const crypt = rules(Crypt, {
       m.party = trip.party;
     }),
     returned,
+    heard,
+    heardWhisper,
     carryHome,
     // What is out of sight is not sent, so a changed client cannot show it.
     sees(Monster, (m, player, monster) => m.isVisible(player, monster)),
@@ -83,6 +88,6 @@ export const crypt = rules(Crypt, {
   ],
   // The server keeps each player's best on the leaderboard "crypt".
   scores: (m) => m.heroes.map((h) => ({ player: h.number, points: h.score })),
-  messages: [Notice, Hit, Found],
+  messages: [Notice, Hit, Found, Said],
   constants: { sight, swingTicks, dodgeTicks, rollTicks },
 });

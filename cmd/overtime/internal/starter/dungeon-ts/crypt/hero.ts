@@ -64,10 +64,10 @@ export const act = input(Input, (m: Crypt, t, player, keys) => {
 function strike(m: Crypt, t: Tick, h: Hero): void {
   const seen = t.saw(h.number, Monster, m.monsters);
   for (const [i, monster] of m.monsters.entries()) {
-    if (monster.health <= 0 || !inSight(m, h, seen[i]!, swordReach)) continue;
+    if (!monster.alive || !inSight(m, h, seen[i]!, swordReach)) continue;
     const damage = 2 + h.sheet.best('sword') + t.rand.intN(2);
-    monster.health -= damage;
-    if (monster.health <= 0) h.score += monster.maxHealth;
+    monster.wound(damage);
+    monster.struckBy = h;
     const away = toward(h, monster);
     if (!monster.breed.boss) move(m, monster, 0.4 * away.x, 0.4 * away.y);
     t.send(all, Hit, { x: monster.x, y: monster.y, damage, player: 0 });
@@ -79,8 +79,8 @@ export function hurt(m: Crypt, t: Tick, h: Hero, damage: number): boolean {
   if (!h.active || h.rolling || t.n < h.safeUntil) return false;
   h.safeUntil = t.n + safeTicks;
   t.send(all, Hit, { x: h.x, y: h.y, damage, player: h.number });
-  h.health = Math.max(0, h.health - damage);
-  if (h.health === 0) {
+  h.wound(damage);
+  if (!h.alive) {
     h.sheet.gold -= Math.floor(h.sheet.gold / 5);
     t.send(own(h.number), Notice, { text: 'You lose a fifth of your gold. Wait for a friend, or flee.' });
     checkDefeat(m, t, 3);

@@ -27,7 +27,7 @@ function findPrey(m: Crypt, monster: Monster): Hero | undefined {
 }
 
 export function think(m: Crypt, t: Tick, monster: Monster): void {
-  if (monster.health <= 0) return;
+  if (!monster.alive) return;
   const { speed, reach, windUp } = monster.breed;
   const prey = findPrey(m, monster);
   if (prey) moveTo(monster.goal, prey);
@@ -78,8 +78,12 @@ export function moveBolts(m: Crypt, t: Tick): void {
   });
 }
 
-/** Replaces dead monsters by their loot. */
+/** Replaces dead monsters by their loot, and gives their slayers points. */
 export function bury(m: Crypt, t: Tick): void {
-  for (const monster of m.monsters) if (monster.health <= 0) scatter(m, t, monster, monster.breed.boss);
-  m.monsters = m.monsters.filter((monster) => monster.health > 0);
+  for (const monster of m.monsters) {
+    if (monster.alive) continue;
+    if (monster.struckBy) monster.struckBy.score += monster.maxHealth;
+    scatter(m, t, monster, monster.breed.boss);
+  }
+  m.monsters = m.monsters.filter((monster) => monster.alive);
 }

@@ -1,5 +1,5 @@
 // The state of a crypt.
-import { bool, float, int32, list, type Of, oneOf, string, struct, uint32 } from 'overtime/game';
+import { bool, float, int32, list, type Of, oneOf, ref, string, struct, uint32 } from 'overtime/game';
 import { Item, Sheet } from '../hero/sheet.ts';
 import { grid, inSight, type Point, position } from '../level/level.ts';
 
@@ -17,10 +17,20 @@ export const baseHealth = 12;
 /** A point that no player is sent. */
 const Spot = struct('Spot', { x: float, y: float });
 
+/** What heroes and monsters have in common. */
+class Fighter extends struct('Fighter', { ...position, health: int32.show('all'), maxHealth: int32.show('all') }) {
+  get alive(): boolean {
+    return this.health > 0;
+  }
+
+  wound(damage: number): void {
+    this.health = Math.max(0, this.health - damage);
+  }
+}
+
 /** A player in the crypt. Whatever their input reads is shown, so that their browser can predict it. */
-export class Hero extends struct('Hero', {
+export class Hero extends Fighter.extend('Hero', {
   number: uint32.show('player'),
-  ...position,
   faceX: float.show('scale=100'),
   faceY: float.show('scale=100'),
   swing: int32.show('all'), // ticks until the next one
@@ -28,8 +38,6 @@ export class Hero extends struct('Hero', {
 
   name: string.show('all'),
   hue: uint32.show('all'),
-  health: int32.show('all'),
-  maxHealth: int32.show('all'),
   score: int32.show('all'),
   online: bool.show('all'),
   leaving: bool.show('all'),
@@ -39,10 +47,11 @@ export class Hero extends struct('Hero', {
   playerID: string,
   safeUntil: uint32, // a tick
   cleared: uint32, // the last floor whose stairs have scored
+  talksUntil: uint32, // a tick; each line of chat adds a second
 }) {
   /** Whether they can act and be attacked. */
   get active(): boolean {
-    return this.health > 0 && this.online && !this.leaving;
+    return this.alive && this.online && !this.leaving;
   }
 
   get rolling(): boolean {
@@ -56,7 +65,7 @@ export class Hero extends struct('Hero', {
 
   /** Sets maxHealth, and adds what it has risen by to health, unless they have fallen. */
   wearArmor(): void {
-    if (this.health <= 0) return;
+    if (!this.alive) return;
     const most = baseHealth + 4 * this.sheet.best('armor');
     this.health += most - this.maxHealth;
     this.maxHealth = most;
@@ -75,17 +84,15 @@ const breeds = {
 };
 
 /** Chases the nearest hero that it sees, and attacks after a warning. */
-export class Monster extends struct('Monster', {
+export class Monster extends Fighter.extend('Monster', {
   id: uint32.show('id'),
-  ...position,
   kind: oneOf('slime', 'bat', 'archer', 'ogre', 'lich').show('all'),
-  health: int32.show('all'),
-  maxHealth: int32.show('all'),
   windUp: int32.show('all'), // ticks until its blow lands; 0 if it is not attacking
   reach: float.show('scale=100'), // of that blow; 0 if it shoots
 
   rest: int32,
   goal: Spot, // where it last saw a hero
+  struckBy: ref(() => Hero, 'heroes'), // the last to hit it, who scores if it dies; null once they have left
 }) {
   get breed() {
     return breeds[this.kind];

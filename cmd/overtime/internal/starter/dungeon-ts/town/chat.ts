@@ -1,24 +1,21 @@
-import {
-  command, cutText, handle, list, method, nothing, refuse, string, struct, type Tick, timer, uint32,
-} from 'overtime/game';
+import { handle, list, method, nothing, published, string, struct, type Tick, timer, uint32 } from 'overtime/game';
+import { Chat, chatCommands, tell, Whispers } from '../hero/chat.ts';
 import { Line, type Town } from './state.ts';
 
 const chatLines = 40;
-const lineBytes = 200;
 const lineSeconds = 24 * 3600;
-const chatBurst = 5; // lines that a player can say at once; after that, one per second
 
 const Expiry = struct('Expiry', { line: uint32 });
 
-export const say = command(string, (m: Town, t, player, typed) => {
-  const text = cutText(typed.trim(), lineBytes);
-  if (!text) return refuse('say something');
-  const v = m.villager(player)!;
-  const until = Math.max(v.talksUntil, t.n) + t.hz;
-  if (until > t.n + chatBurst * t.hz) return refuse('you are talking too fast');
-  v.talksUntil = until;
-  write(m, t, { player, name: v.name, text, about: [t.player(player)!.id] });
+export const { say, whisper } = chatCommands((m: Town, player) => m.villager(player)!);
+
+/** Gets the lines from all crypts, and from the town itself. */
+export const heard = published(Chat, (m: Town, t, _, { from, name, text }) => {
+  const player = m.villagers.find((v) => v.playerID === from)?.number ?? 0;
+  write(m, t, { player, name, text, about: [from] });
 });
+
+export const heardWhisper = published(Whispers, (m: Town, t, to, speech) => tell(t, m.villagers, to, speech));
 
 /** Adds a line to the chat, and drops the oldest if that is full. */
 export function write(m: Town, t: Tick, line: Partial<Line>): void {

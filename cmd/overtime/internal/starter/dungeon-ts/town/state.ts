@@ -19,6 +19,7 @@ export class Villager extends struct('Villager', {
   sheet: Sheet.show('own'),
   leaving: bool.show('own'), // a transfer to the crypt is pending
 
+  playerID: string,
   talksUntil: uint32, // a tick; each line of chat adds a second
 }) {
   reaches(p: Point): boolean {

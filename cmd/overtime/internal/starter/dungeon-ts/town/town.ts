@@ -1,12 +1,13 @@
 // The town is where players meet, chat, shop and form parties. It is a world: it outlasts its players and servers.
 import { input, type Player, playerSave, refuse, rules, type Tick, worldFull } from 'overtime/game';
+import { chatKeys, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
 import { Input, speed } from '../hero/input.ts';
 import { bagSize, hueOf, Sheet } from '../hero/sheet.ts';
 import { Notice, Return } from '../hero/travel.ts';
 import { move, moveTo } from '../level/level.ts';
 import { townMap } from '../level/maps.ts';
-import { expire, forget, say } from './chat.ts';
+import { expire, forget, heard, heardWhisper, say, whisper } from './chat.ts';
 import { descend, descended, joinParty, leaveParty, returned } from './party.ts';
 import { baseResale, buy, claim, dailyReward, give, sell, stock, unpack } from './shop.ts';
 import { Town, Villager } from './state.ts';
@@ -32,7 +33,8 @@ function build(m: Town): void {
 /** Makes a new hero. If the player has a save, it then replaces the sheet. */
 function join(m: Town, t: Tick, p: Player): void {
   const sheet = new Sheet({ gold: 30, potions: 2 });
-  const v = new Villager({ number: p.number, name: p.name, hue: hueOf(p), sheet, ...m.freeSpot(t, townMap.start) });
+  const who = { number: p.number, playerID: p.id, name: p.name, hue: hueOf(p) };
+  const v = new Villager({ ...who, sheet, ...m.freeSpot(t, townMap.start) });
   v.foundParty(t);
   m.villagers.push(v);
 }
@@ -69,8 +71,9 @@ export const town = rules(Town, {
     m.villagers = m.villagers.filter((v) => v.number !== player);
   },
   input: walk,
-  commands: { say, claim, buy, sell, give, joinParty, leaveParty, descend },
-  handlers: [playerSave(Sheet), unpack, descended, returned, expire, forget],
-  messages: [Notice],
+  topics: (m) => chatKeys(m.villagers),
+  commands: { say, whisper, claim, buy, sell, give, joinParty, leaveParty, descend },
+  handlers: [playerSave(Sheet), unpack, descended, returned, heard, heardWhisper, expire, forget],
+  messages: [Notice, Said],
   constants: { bagSize, dailyReward, baseResale },
 });

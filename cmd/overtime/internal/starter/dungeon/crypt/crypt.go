@@ -53,22 +53,27 @@ func Game() game.Def {
 		Leave:   (*Crypt).leave,
 		Input:   structs.Input((*Crypt).act),
 		Step:    (*Crypt).step,
+		Topics:  (*Crypt).topics,
 		Commands: []structs.Handler[Crypt]{
 			structs.Command("drink", (*Crypt).drink),
 			structs.Command("flee", (*Crypt).flee),
+			structs.Command("say", (*Crypt).say),
+			structs.Command("whisper", (*Crypt).whisper),
 		},
 		Handlers: []structs.Handler[Crypt]{
 			structs.PlayerSave((*Crypt).sheet),
 			structs.Receive(hero.Parcel, (*Crypt).unpack),
 			structs.Arrival(hero.Descend, (*Crypt).arrived),
 			structs.Outcome(hero.Return, (*Crypt).returned),
+			structs.Published(hero.Chat, (*Crypt).heard),
+			structs.Published(hero.Whispers, (*Crypt).heardWhisper),
 			structs.Timer((*Crypt).carryHome),
 			// What is out of sight is not sent, so a changed client cannot show it.
 			structs.Sees(func(m *Crypt, player uint32, e *Monster) bool { return m.sees(player, e.Point) }),
 			structs.Sees(func(m *Crypt, player uint32, e *Bolt) bool { return m.sees(player, e.Point) }),
 			structs.Sees(func(m *Crypt, player uint32, e *Loot) bool { return m.sees(player, e.Point) }),
 		},
-		Messages: []any{hero.Notice{}, Hit{}, Found{}},
+		Messages: []any{hero.Notice{}, Hit{}, Found{}, hero.Said{}},
 	}.Game()
 }
 

@@ -40,6 +40,8 @@ type Hero struct {
 	id        string // of the player
 	safeUntil uint32 // tick
 	cleared   uint32 // the last floor whose stairs have scored
+
+	talksUntil uint32 // a tick; each line of chat adds a second; since version 4
 }
 
 // leaver is what the crypt remembers of a hero who has left, so that joining again neither heals nor revives them.

@@ -1,19 +1,16 @@
 package town
 
 import (
-	"errors"
 	"slices"
-	"strings"
 
+	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
 const (
 	chatLines   = 40
-	lineBytes   = 200
 	lineSeconds = 24 * 3600
-	chatBurst   = 5 // lines that a player can say at once; after that, one per second
 )
 
 // Line is an entry of the chat. The town's own lines have no name.
@@ -31,18 +28,41 @@ type Line struct {
 type Expiry struct{ Line uint32 }
 
 func (m *Town) say(t *structs.Tick, number uint32, text string) error {
-	if text = strings.TrimSpace(text); text == "" {
-		return errors.New("say something")
+	return hero.Say(t, number, &m.villager(number).talksUntil, text)
+}
+
+func (m *Town) whisper(t *structs.Tick, number uint32, w hero.Whisper) error {
+	return w.Send(t, number, &m.villager(number).talksUntil)
+}
+
+// topics says what the town hears: the lines for everybody, and the whispers to its own players.
+func (m *Town) topics() []game.TopicKey {
+	keys := []game.TopicKey{hero.Chat.Of("")}
+	for _, v := range m.Villagers {
+		keys = append(keys, hero.Whispers.Of(v.id))
 	}
-	v, second := m.villager(number), uint32(t.Hz)
-	until := max(v.talksUntil, t.N) + second
-	if until > t.N+chatBurst*second {
-		return errors.New("you are talking too fast")
+	return keys
+}
+
+// heard gets the lines from all crypts, and from the town itself.
+func (m *Town) heard(t *structs.Tick, _ string, s hero.Speech) {
+	m.write(t, Line{Player: m.numberOf(t, s.From), Name: s.Name, Text: s.Text, about: []string{s.From}})
+}
+
+func (m *Town) heardWhisper(t *structs.Tick, to string, s hero.Speech) {
+	if number := m.numberOf(t, to); number != 0 {
+		t.Send(game.Own(number), hero.Said{Name: s.Name, Text: s.Text, Private: true})
 	}
-	v.talksUntil = until
-	ids := []string{t.Player(number).ID}
-	m.write(t, Line{Player: number, Name: v.Name, Text: game.CutText(text, lineBytes), about: ids})
-	return nil
+}
+
+// numberOf returns 0 for a player who is not in town.
+func (m *Town) numberOf(t *structs.Tick, id string) uint32 {
+	for _, v := range m.Villagers {
+		if t.Player(v.Number).ID == id {
+			return v.Number
+		}
+	}
+	return 0
 }
 
 // write adds a line to the chat, and drops the oldest if that is full.
@@ -74,5 +94,12 @@ func (m *Town) forget(_ *structs.Tick, ids []string) (struct{}, error) {
 func (m *Town) expireOldLines(t *structs.Tick, _ game.Migration) {
 	for i := range m.Chat {
 		m.Chat[i].timer = t.After(lineSeconds, Expiry{m.Chat[i].ID})
+	}
+}
+
+// identifyVillagers is the migration to version 4.
+func (m *Town) identifyVillagers(t *structs.Tick, _ game.Migration) {
+	for i, v := range m.Villagers {
+		m.Villagers[i].id = t.Player(v.Number).ID
 	}
 }

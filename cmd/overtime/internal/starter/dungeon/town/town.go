@@ -47,6 +47,7 @@ type Villager struct {
 	Sheet   hero.Sheet `show:"own"`
 	Leaving bool       `show:"own"` // a transfer to the crypt is pending
 
+	id         string // of the player; since version 4
 	talksUntil uint32 // a tick; each line of chat adds a second
 }
 
@@ -66,8 +67,10 @@ func Game() game.Def {
 		Renamed: (*Town).renamed,
 		Leave:   (*Town).leave,
 		Input:   structs.Input((*Town).walk),
+		Topics:  (*Town).topics,
 		Commands: []structs.Handler[Town]{
 			structs.Command("say", (*Town).say),
+			structs.Command("whisper", (*Town).whisper),
 			structs.Command("claim", (*Town).claim),
 			structs.Command("buy", (*Town).buy),
 			structs.Command("sell", (*Town).sell),
@@ -81,12 +84,15 @@ func Game() game.Def {
 			structs.Receive(hero.Parcel, (*Town).unpack),
 			structs.Outcome(hero.Descend, (*Town).descended),
 			structs.Arrival(hero.Return, (*Town).returned),
+			structs.Published(hero.Chat, (*Town).heard),
+			structs.Published(hero.Whispers, (*Town).heardWhisper),
 			structs.Timer((*Town).expire),
 			structs.Handle(Forget, (*Town).forget),
 			structs.Migration(2, (*Town).expireOldLines),
 			structs.Migration(3, (*Town).colorVillagers),
+			structs.Migration(4, (*Town).identifyVillagers),
 		},
-		Messages: []any{hero.Notice{}},
+		Messages: []any{hero.Notice{}, hero.Said{}},
 	}.Game()
 }
 
@@ -150,6 +156,7 @@ func (m *Town) door(v game.Visitor) error {
 // join makes a new hero. If the player has a save, it then replaces the sheet.
 func (m *Town) join(t *structs.Tick, p game.Player) {
 	v := Villager{Number: p.Number, Name: p.Name, Hue: hero.Hue(p), Sheet: hero.Sheet{Gold: 30, Potions: 2, Visits: 1}}
+	v.id = p.ID
 	v.Point = m.freeSpot(t, m.square)
 	v.foundParty(t)
 	m.Villagers = append(m.Villagers, v)

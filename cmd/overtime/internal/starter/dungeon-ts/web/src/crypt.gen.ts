@@ -23,12 +23,15 @@ export interface State {
 export interface Commands {
   drink: { argument: Record<string, never>; reply: void };
   flee: { argument: Record<string, never>; reply: void };
+  say: { argument: string; reply: void };
+  whisper: { argument: Whisper; reply: void };
 }
 
 export interface Messages {
   notice: Notice;
   hit: Hit;
   found: Found;
+  said: Said;
 }
 
 export interface Item {
@@ -87,6 +90,11 @@ export interface Loot {
   readonly item: Item;
 }
 
+export interface Whisper {
+  readonly to: string;
+  readonly text: string;
+}
+
 export interface Notice {
   readonly text: string;
 }
@@ -100,6 +108,12 @@ export interface Hit {
 
 export interface Found {
   readonly loot: Loot;
+}
+
+export interface Said {
+  readonly name: string;
+  readonly text: string;
+  readonly private: boolean;
 }
 
 export interface Input {

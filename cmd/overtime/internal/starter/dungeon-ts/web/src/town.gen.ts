@@ -22,6 +22,7 @@ export interface State {
 
 export interface Commands {
   say: { argument: string; reply: void };
+  whisper: { argument: Whisper; reply: void };
   claim: { argument: Record<string, never>; reply: void };
   buy: { argument: Offer; reply: void };
   sell: { argument: Item; reply: void };
@@ -33,6 +34,7 @@ export interface Commands {
 
 export interface Messages {
   notice: Notice;
+  said: Said;
 }
 
 export interface Point {
@@ -77,6 +79,11 @@ export interface Line {
   readonly text: string;
 }
 
+export interface Whisper {
+  readonly to: string;
+  readonly text: string;
+}
+
 export interface Gift {
   readonly to: number;
   readonly item: Item;
@@ -84,6 +91,12 @@ export interface Gift {
 
 export interface Notice {
   readonly text: string;
+}
+
+export interface Said {
+  readonly name: string;
+  readonly text: string;
+  readonly private: boolean;
 }
 
 export interface Input {

@@ -23,12 +23,15 @@ export interface State {
 export interface Commands {
   drink: { argument: Record<string, never>; reply: void };
   flee: { argument: Record<string, never>; reply: void };
+  say: { argument: string; reply: void };
+  whisper: { argument: Whisper; reply: void };
 }
 
 export interface Messages {
   notice: Notice;
   hit: Hit;
   found: Found;
+  said: Said;
 }
 
 export type Tile = 0 | 1 | 2 | 3 | 4 | 5 | 6;
@@ -96,6 +99,11 @@ export interface Loot {
   readonly item: Item;
 }
 
+export interface Whisper {
+  readonly to: string;
+  readonly text: string;
+}
+
 export interface Notice {
   readonly text: string;
 }
@@ -111,6 +119,12 @@ export interface Found {
   readonly loot: Loot;
 }
 
+export interface Said {
+  readonly name: string;
+  readonly text: string;
+  readonly private: boolean;
+}
+
 export interface Input {
   x?: number;
   y?: number;
@@ -119,7 +133,7 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 3;
+export const version = 4;
 
 // The constants that the game marks with //overtime:show.
 export const bagSize = 8;

@@ -4,6 +4,7 @@ import {
   bind, type Client, connect, describeWait, openReplay, type QueueStatus, Server, ServerError, type TypedMatch,
 } from 'overtime-client';
 import { finishSignIn, playerName } from './account';
+import { setUpChat } from './chat';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
 import { showCrypt } from './crypt';
@@ -34,6 +35,7 @@ async function show(client: Client): Promise<void> {
   client.on('moved', () => document.querySelector<HTMLDialogElement>('dialog[open]')?.close());
   town.input(input);
   crypt.input(input);
+  setUpChat(town, crypt, server);
   const screens = [showTown(town, server), showCrypt(crypt)];
   let frame = requestAnimationFrame(function draw(now) {
     frame = requestAnimationFrame(draw);

@@ -22,6 +22,7 @@ export interface State {
 
 export interface Commands {
   say: { argument: string; reply: void };
+  whisper: { argument: Whisper; reply: void };
   claim: { argument: Record<string, never>; reply: void };
   buy: { argument: Offer; reply: void };
   sell: { argument: Item; reply: void };
@@ -33,6 +34,7 @@ export interface Commands {
 
 export interface Messages {
   notice: Notice;
+  said: Said;
 }
 
 export type Tile = 0 | 1 | 2 | 3 | 4 | 5 | 6;
@@ -82,6 +84,11 @@ export interface Line {
   readonly text: string;
 }
 
+export interface Whisper {
+  readonly to: string;
+  readonly text: string;
+}
+
 export interface Gift {
   readonly to: number;
   readonly item: Item;
@@ -89,6 +96,12 @@ export interface Gift {
 
 export interface Notice {
   readonly text: string;
+}
+
+export interface Said {
+  readonly name: string;
+  readonly text: string;
+  readonly private: boolean;
 }
 
 export interface Input {
@@ -99,7 +112,7 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 3;
+export const version = 4;
 
 // The constants that the game marks with //overtime:show.
 export const bagSize = 8;

@@ -1,4 +1,4 @@
-// The town: its scene, the chat, the shop, the daily reward, parties and the leaderboard.
+// The town: its scene, speech bubbles, the shop, the daily reward, parties and the leaderboard.
 
 import type { Server, TypedMatch } from 'overtime-client';
 import { pageAddress, signIn } from './account';
@@ -18,7 +18,7 @@ const REACH = 2;
 /** Sets the town's part of the page up, and returns a function that draws a frame while the player is there. */
 export function showTown(town: Town, server: Server): (now: number) => void {
   town.on('notice', ({ text }) => notify(text));
-  const bubbles = setUpChat(town);
+  const bubbles = setUpBubbles(town);
   const showParty = setUpParty(town, server);
   const showTrade = onChange((sheet: Sheet, atShop: boolean, neighbor?: number) => {
     setUpTrade(town, sheet, atShop, neighbor);
@@ -67,16 +67,8 @@ function drawTown(state: State, me: Villager, bubbles: Map<number, string>, now:
 }
 
 /** Returns what each player has just said. */
-function setUpChat(town: Town): Map<number, string> {
+function setUpBubbles(town: Town): Map<number, string> {
   const bubbles = new Map<number, string>();
-  const say = byId<HTMLInputElement>('say');
-  byId('chat').onsubmit = (event) => {
-    event.preventDefault();
-    if (say.value.trim()) town.call('say', say.value).catch(notify);
-    say.value = '';
-    say.blur();
-  };
-
   let newest = Infinity; // what was said before the player came gets no bubble
   const show = onChange((chat: readonly Line[]) => {
     for (const { player, text } of chat.filter((line) => line.id > newest)) {
@@ -85,9 +77,6 @@ function setUpChat(town: Town): Map<number, string> {
       setTimeout(() => bubbles.get(player) === short && bubbles.delete(player), 5000);
     }
     newest = chat.at(-1)?.id ?? 0;
-    const lines = chat.slice(-6).map(({ name, text }) =>
-      element('li', { className: name ? '' : 'news' }, element('b', {}, name && `${name}: `), text));
-    byId('lines').replaceChildren(...lines);
   });
   town.subscribe((state) => show(state.chat));
   return bubbles;

@@ -1,0 +1,64 @@
+package hero
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+const (
+	lineBytes = 200
+	chatBurst = 5 // lines that a player can say at once; after that, one per second
+)
+
+// Speech is a line on its way to other matches. From is the id of the player who has said it.
+type Speech struct{ From, Name, Text string }
+
+// The town and all crypts hear the key "" of Chat. The keys of Whispers are the ids of players.
+var (
+	Chat     = structs.Topic[Speech]{Name: "chat"}
+	Whispers = structs.Topic[Speech]{Name: "whispers"}
+)
+
+// Whisper is the argument of a command. To is the id of a player.
+type Whisper struct{ To, Text string }
+
+// Said is a message with a line that no state keeps.
+type Said struct {
+	Name, Text string
+	Private    bool
+}
+
+// Say publishes a player's line for everybody. talksUntil is a tick, to which each of their lines adds a second.
+func Say(t *structs.Tick, number uint32, talksUntil *uint32, text string) error {
+	speech, err := speak(t, number, talksUntil, text)
+	if err != nil {
+		return err
+	}
+	return Chat.Publish(t, "", speech)
+}
+
+// Send publishes a player's whisper. It is lost if the recipient is offline.
+func (w Whisper) Send(t *structs.Tick, number uint32, talksUntil *uint32) error {
+	speech, err := speak(t, number, talksUntil, w.Text)
+	if err != nil {
+		return err
+	}
+	return Whispers.Publish(t, w.To, speech)
+}
+
+func speak(t *structs.Tick, number uint32, talksUntil *uint32, text string) (Speech, error) {
+	if text = strings.TrimSpace(text); text == "" {
+		return Speech{}, errors.New("say something")
+	}
+	second := uint32(t.Hz)
+	until := max(*talksUntil, t.N) + second
+	if until > t.N+chatBurst*second {
+		return Speech{}, errors.New("you are talking too fast")
+	}
+	*talksUntil = until
+	p := t.Player(number)
+	return Speech{From: p.ID, Name: p.Name, Text: game.CutText(text, lineBytes)}, nil
+}

@@ -119,7 +119,7 @@ var rules = map[string]rule{
 	script + "/bundle":  {own: []string{"game/private", script + "/js", script + "/child"}, not: []string{"net"}},
 	script + "/copying": {own: []string{"game/internal/dynamic"}, not: impure},
 	script + "/declaration": {own: []string{"game", "game/internal/dynamic", "game/structs",
-		"game/internal/wording", script + "/copying"}, not: impure},
+		"game/internal/wording", "game/literals", script + "/copying"}, not: impure},
 	script + "/engine": {own: []string{script + "/child", "game/rawio"}, not: []string{"net/http"}},
 	script + "/js":     {not: impure},
 	script + "/predictor": {own: []string{"game/page", script + "/copying", script + "/declaration", script + "/logic"},

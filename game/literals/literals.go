@@ -5,10 +5,11 @@ package literals
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // Set has the literals of one game. The zero Set adds nothing to its types.
@@ -104,15 +105,11 @@ func TypeScript(value any) string {
 	return string(text)
 }
 
-// leadingCapitals matches the capitals at the start of a name, and what follows if the last of them begins a word.
-var leadingCapitals = regexp.MustCompile(`^([A-Z]+?)([A-Z](?:[a-rt-z]|s.).*|[^A-Z].*|)$`)
-
 // LowerCamel names a constant as package structs names a field: Width becomes width, and HPMax becomes hpMax. A name
 // with underscores stays as it is.
 func LowerCamel(name string) string {
-	m := leadingCapitals.FindStringSubmatch(name)
-	if m == nil || strings.Contains(name, "_") {
+	if strings.Contains(name, "_") {
 		return name
 	}
-	return strings.ToLower(m[1]) + m[2]
+	return dynamic.LowerCamel(name)
 }

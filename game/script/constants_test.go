@@ -31,3 +31,16 @@ func TestConstants(t *testing.T) {
 		}
 	}
 }
+
+func TestEnumsHaveTheNamesOfTheirMessages(t *testing.T) {
+	t.Parallel()
+	p := start(t, `export default o.rules(o.struct('Match', { n: o.int32.show('all') }), {
+		def: { name: 'g', version: 1 },
+		messages: ['Said', 'HPLost', 'Chat_Line'].map((name) => o.struct(name, { to: o.oneOf('all', 'one') })) });`)
+	types, paths := string(p.Game().TypeScript()), p.Literals()["g"].Paths
+	for _, name := range []string{"said", "hpLost", "chat_Line"} {
+		if !strings.Contains(types, name+": ") || len(paths["messages."+name+".to"]) != 2 {
+			t.Errorf("the enums are %v, for %s in\n%s", paths, name, types)
+		}
+	}
+}

@@ -173,6 +173,7 @@ func TestSetsAndJSON(t *testing.T) {
 		const act = (f) => o.request(o.nothing, o.string, (m) => String(f(m)));
 		export default o.rules(Match, { def: { name: 'g', version: 1 }, commands: {
 			put: o.request(Box, Box, (m, _t, _p, box) => (m.kept.set(1, box), (m.box = box))),
+			note: o.command(o.json, () => {}),
 			add: act((m) => m.ids.add(10).add(-3).add(9).size),
 			look: act((m) => [[...m.ids], [...m.box.tags], m.box.data?.a[1], m.kept.get(1)?.data.a[1], m.notes === null]),
 			fraction: act((m) => m.ids.add(0.5)),
@@ -190,6 +191,9 @@ func TestSetsAndJSON(t *testing.T) {
 	migrate(t, sim, def)
 	expect(t, sim, "look", "{}", "-3,9,10,a,b,\uffff,😀,2,2,true")
 	expect(t, sim, "put", `{"data":"{a"}`, "is not the text of a JSON value")
+	expect(t, sim, "put", `{"data":{"a":1}}`, "data has the type json, so send its text, as from JSON.stringify(value)")
+	expect(t, sim, "note", `{"a":1}`, "the value has the type json, so send its text")
+	expect(t, sim, "put", `{"tags":[1]}`, "tags must be of type string")
 	expect(t, sim, "put", `{"data":"1e999"}`, "is not the text of a JSON value")
 	expect(t, sim, "put", `{"data":"`+strings.Repeat("[", 65)+strings.Repeat("]", 65)+`"}`, "more than 64 levels")
 	expect(t, sim, "put", `{"data":"`+strings.Repeat("[", 64)+strings.Repeat("]", 64)+`"}`, `"value"`)
@@ -234,4 +238,34 @@ func TestTheCompilerAcceptsClassesAndReferences(t *testing.T) {
 	if out, err := exec.Command("node_modules/.bin/tsc", "-p", "testdata/zone").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
+}
+
+func TestATimerRefersToWhatItsHandlerAddsLater(t *testing.T) {
+	t.Parallel()
+	def := start(t, `
+		class Rat extends o.struct('Rat', { id: o.uint32.show('id') }) {}
+		const Bite = o.struct('Bite', { n: o.int32, by: o.ref(() => Rat, 'rats'), at: o.ref(() => Rat, 'holes') });
+		const Match = o.struct('Match', { rats: o.list(Rat).show('all'), holes: o.map(o.uint32, Rat).show('all'),
+			bites: o.list(o.string) });
+		export default o.rules(Match, { def: { name: 'g', version: 1 }, commands: {
+			spawn: o.command(o.nothing, (m, t) => {
+				const [by, at] = [new Rat(), new Rat({ id: 1 })], event = { n: 1, by, at };
+				t.after(0.1, Bite, event);
+				event.n = 2;
+				t.after(0.1, Bite, Bite(event));
+				t.cancel(t.after(0.1, Bite, event));
+				t.after(0.1, Bite, { n: 3, by: new Rat({ id: 8 }), at: null });
+				by.id = 7;
+				m.rats.push(by);
+				m.holes.set(1, new Rat({ id: 2 })).set(2, at); // the keys are not the ids
+			}),
+			look: o.request(o.nothing, o.string, (m) => m.bites.join()),
+		}, handlers: [
+			o.timer(Bite, (m, _, { n, by, at }) => void m.bites.push([n, by?.id, at?.id].join(' '))),
+		] });`).Game()
+	sim := newSim(t, def, 1)
+	call(sim, "spawn", "{}")
+	migrate(t, sim, def)
+	sim.Run(5)
+	expect(t, sim, "look", "{}", `"1 7 1,2 7 1,3  "`)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 func TestAnotherVersionsEnumValueStays(t *testing.T) {
@@ -73,4 +74,48 @@ func TestLaterEnginesHaveTheCodeOfTheFirst(t *testing.T) {
 	if got := call(newSim(t, p.Game(), 1), "get", "{}"); got != `"value":"old"` {
 		t.Errorf("the reply is %s", got)
 	}
+}
+
+// In yard, the elements of two maps have an address only with some HANDLERS.
+const yard = `
+const Save = o.struct('Save', { gold: o.int32 });
+const Hero = o.struct('Hero', { save: Save, MORE }), Mine = o.struct('Mine', { depth: o.int32.show('all') });
+export default o.rules(o.struct('Match', { heroes: o.map(o.uint32, Hero).show('all,player'),
+  mines: o.map(o.string, Mine).show('all'), pairs: o.map(o.uint8, o.array(Mine, 2)) }), {
+  def: { name: 'yard', VERSION },
+  join(m, _, { number }) {
+    m.heroes.set(number, Hero({ save: { gold: 3 } }));
+    m.mines.set('a', { depth: 4 });
+    m.pairs.set(1, [{ depth: 5 }, { depth: 6 }]);
+  },
+  commands: { look: o.request(o.nothing, o.string, ({ heroes, mines, pairs }) => {
+    const hero = heroes.get(1);
+    return [hero.save.gold, mines.get('a').depth++, pairs.get(1)[1].depth, 'rank' in hero ? hero.rank++ : '-'].join();
+  }) },
+  handlers: [HANDLERS],
+});`
+
+func TestAMapLoadsWithAndWithoutHandlersForItsElements(t *testing.T) {
+	t.Parallel()
+	version := func(words ...string) game.Def { return start(t, strings.NewReplacer(words...).Replace(yard)).Game() }
+	old := version("VERSION", "version: 1", "MORE", "name: o.string.show('all')", "HANDLERS", "")
+	next := version("VERSION", "version: 2, loads: [1], saves: true",
+		"MORE", "name: o.string.show('all'), rank: o.int32", "HANDLERS", "o.sees(Mine, () => false), o.playerSave(Save)")
+	sim := newSim(t, old, 1)
+	stored := sim.Match.Save(nil)
+	migrate(t, sim, next)
+	expect(t, sim, "look", "{}", `"3,4,6,0"`)
+	m, _ := structs.Inspect(sim.Match)
+	if lost, err := m.RollbackLosses(stored); err != nil || len(lost) > 0 {
+		t.Errorf("a rollback is said to lose %q: %v", lost, err)
+	}
+	stored = sim.Match.Save(nil)
+	migrate(t, sim, old)
+	expect(t, sim, "look", "{}", `"3,5,6,-"`)
+	m, _ = structs.Inspect(sim.Match)
+	if changes := m.Changes(stored, nil); len(changes) != 1 || changes[0].Name != "Hero.Rank" {
+		t.Errorf("the changes are %v", changes)
+	}
+	migrate(t, sim, next)
+	expect(t, sim, "look", "{}", `"3,6,6,1"`)
 }

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/heapsort"
 )
 
@@ -29,6 +30,7 @@ func (m *match) input(player uint32, in game.Input) {
 
 func (*match) During(uint32) (restore func())              { return func() {} }
 func (*match) Misfit(string)                               {}
+func (*match) SetTimerEvent(uint32, any)                   {}
 func (*match) recovers() bool                              { return false }
 func registerConverter(reflect.Type, func(unsafe.Pointer)) {}
 
@@ -44,7 +46,7 @@ func (t *Tick) messageName(_ any, v reflect.Value) string {
 	if _, ok := t.server.wire[v.Type()]; !ok {
 		_ = t.server.wire.declare(v.Type(), "", nil)
 	}
-	return lowerCamel(nameOf(v.Type()))
+	return dynamic.LowerCamel(nameOf(v.Type()))
 }
 
 // marshal is json.Marshal for a type that encodes itself, without that package.
@@ -78,6 +80,7 @@ func (*node) differ(_, _ unsafe.Pointer) bool      { return false }
 func (*Bot) setInput(any)                          {}
 func (*Bot) send(string, any)                      {}
 
+func decodeArgument([]byte, any, bool) error            { return errBrowser }
 func decodeJSON([]byte, any) error                      { return errBrowser }
 func (*Tick) decode([]byte, any) error                  { return errBrowser }
 func (*Tick) decodeAnswer(*game.Answer, any, any) error { return errBrowser }

@@ -94,13 +94,21 @@ func (n *node) build(p unsafe.Pointer, count int, fill func(i int, e entry) bool
 	return err
 }
 
-// plainElement reads an element into a slot of a slice, array or map.
+// plainElement reads an element into a slot of a slice, array or map. It returns nil for a nil pointer that has no
+// place there.
 func (d *decoder) plainElement(s *schema, slot unsafe.Pointer) (elem unsafe.Pointer) {
-	if n := s.target.elem; s.collection && n.kind == reflect.Pointer {
+	saved, n := s.elem, s.target.elem
+	switch was, is := saved.kind == reflect.Pointer, n.kind == reflect.Pointer; {
+	case is && !was:
 		*(*unsafe.Pointer)(slot) = n.elem.alloc()
 		slot = *(*unsafe.Pointer)(slot)
+	case was && !is:
+		if d.length(saved) < 0 {
+			return nil
+		}
+		saved = saved.elem
 	}
-	d.value(s.elem, slot)
+	d.value(saved, slot)
 	return slot
 }
 

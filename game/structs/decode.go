@@ -12,13 +12,18 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 var errNotJSON = errors.New("not valid JSON")
 
 // decodeJSON decodes strictly. Its errors go to players and become part of the match's state, so they are worded here
 // and not by the Go release.
-func decodeJSON(data []byte, v any) error {
+func decodeJSON(data []byte, v any) error { return decodeArgument(data, v, false) }
+
+// decodeArgument is decodeJSON with dynamic.Handler.HoldsJSON.
+func decodeArgument(data []byte, v any, holdsJSON bool) error {
 	if t := reflect.TypeOf(v); has(t, union) {
 		r := read(t, data)
 		data = r.adapted
@@ -39,7 +44,11 @@ func decodeJSON(data []byte, v any) error {
 	case *json.SyntaxError:
 		return errNotJSON
 	case *json.UnmarshalTypeError:
-		field := cmp.Or(lowerCamel(lastField(reflect.TypeOf(v), err.Field)), "the value")
+		name, tag := lastField(reflect.TypeOf(v), err.Field)
+		field := cmp.Or(dynamic.LowerCamel(name), "the value")
+		if (holdsJSON || tag.Get(dynamic.JSONTag) != "") && err.Type.Kind() == reflect.String {
+			return errors.New(field + " has the type json, so send its text, as from JSON.stringify(value)")
+		}
 		return errors.New(field + " must be of type " + err.Type.Kind().String())
 	}
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
@@ -48,9 +57,9 @@ func decodeJSON(data []byte, v any) error {
 	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field, or a type's own decoder
 }
 
-// lastField returns the name of the last struct field on the path of a [json.UnmarshalTypeError], or "". The path
-// also has indexes and map keys, and spells names as the input does.
-func lastField(t reflect.Type, path string) (name string) {
+// lastField returns the name and the tag of the last struct field on the path of a [json.UnmarshalTypeError], or "".
+// The path also has indexes and map keys, and spells names as the input does.
+func lastField(t reflect.Type, path string) (name string, tag reflect.StructTag) {
 	for step := range strings.SplitSeq(path, ".") {
 		for storedKind(t) == reflect.Pointer {
 			t = t.Elem()
@@ -67,9 +76,10 @@ func lastField(t reflect.Type, path string) (name string) {
 				i = slices.IndexFunc(fields, func(f storedField) bool { return strings.EqualFold(f.plain, step) })
 			}
 			if i >= 0 {
+				tag = t.FieldByIndex(fields[i].index).Tag
 				name, t = fields[i].plain, fields[i].typ
 			}
 		}
 	}
-	return name
+	return name, tag
 }

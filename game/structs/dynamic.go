@@ -239,7 +239,7 @@ func (h scripted) command() callback {
 	c.choose = h.Choose
 	c.run = func(s unsafe.Pointer, _ *Tick, player uint32, data []byte) (any, error) {
 		argument := reflect.New(h.Argument)
-		if err := decodeJSON(data, argument.Interface()); err != nil {
+		if err := decodeArgument(data, argument.Interface(), h.HoldsJSON); err != nil {
 			return nil, malformed{err}
 		}
 		return h.run(s, dynamic.Call{Number: player, Argument: argument.UnsafePointer()})

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 )
 
@@ -151,7 +152,7 @@ func (c *controls) addComponents(x control, path string) error {
 		f := &n.fields[i]
 		f.offset += x.offset
 		c.fields = append(c.fields, control{
-			field: *f, path: x.path + "." + lowerCamel(f.name), stays: word == wordRotation, code: "f",
+			field: *f, path: x.path + "." + dynamic.LowerCamel(f.name), stays: word == wordRotation, code: "f",
 			index: x.index + i,
 		})
 	}

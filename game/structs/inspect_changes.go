@@ -99,7 +99,7 @@ func (s *schema) appendChanges(list []inspect.Change, at inspect.Change) []inspe
 		return list
 	}
 	n := s.target
-	if n.isScalar() || n.kind == reflect.Array {
+	if s.kind != reflect.Pointer && (n.isScalar() || n.kind == reflect.Array) {
 		list = appendRetyped(list, storedType{sizedKind(s.kind), s.length}, storedType{sizedKind(n.kind), n.length}, at)
 	}
 	for _, f := range s.fields {

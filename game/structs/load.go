@@ -4,12 +4,14 @@ package structs
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 	"unsafe"
@@ -27,6 +29,7 @@ import (
 //   - a number may change its type if its value fits, and a slice may become an array or the reverse;
 //   - a slice, array or map may become a [Collection] or the reverse; the key in a list is an element's id, or else its
 //     index;
+//   - the structs or arrays in a map may become pointers or the reverse, which leaves out those that are nil;
 //   - any other change of type is an error that names the field.
 //
 // A state in JSON is read as by [game.LoadJSON], except that unexported fields keep their values.
@@ -114,6 +117,8 @@ func open(b []byte) (*schema, decoder) {
 type schema struct {
 	kind       reflect.Kind
 	name       string // of a field
+	lineage    string // of a variant; see dynamic.Hierarchy
+	becomes    string // of a variant that is loaded as another one: the name of that field
 	fields     []*schema
 	key, elem  *schema
 	length     int
@@ -152,6 +157,7 @@ func (s *schema) bind(n *node, path string) error {
 		if err := s.key.bind(n.key, path); err != nil {
 			return err
 		}
+		return s.elem.bindMapValue(n.elem, path+"[]")
 	}
 	if s.elem == nil {
 		return nil
@@ -160,6 +166,20 @@ func (s *schema) bind(n *node, path string) error {
 		path += "[]"
 	}
 	return s.elem.bind(n.elem, path)
+}
+
+// bindMapValue is bind for the value of a map. That has to be a pointer once Sees or PlayerSave needs its address, and
+// a game in TypeScript gets one without asking.
+func (s *schema) bindMapValue(n *node, path string) error {
+	isComposite := s.kind == reflect.Struct || s.kind == reflect.Array
+	switch {
+	case isComposite && n.kind == reflect.Pointer:
+		return s.bind(n.elem, path)
+	case s.kind == reflect.Pointer && (n.kind == reflect.Struct || n.kind == reflect.Array):
+		s.target = n // for the exchange
+		return s.elem.bind(n, path)
+	}
+	return s.bind(n, path)
 }
 
 func (s *schema) bindFields(n *node, path string) error {
@@ -174,8 +194,8 @@ func (s *schema) bindFields(n *node, path string) error {
 		byName[f.savedName()] = f
 	}
 	for _, saved := range s.fields {
-		if f := byName[saved.name]; f != nil {
-			delete(byName, saved.name)
+		if f := byName[cmp.Or(saved.becomes, saved.name)]; f != nil {
+			delete(byName, f.savedName())
 			saved.offset, saved.role, saved.embedded = f.offset, f.identityRole(), f.embedded
 			if err := saved.bind(f.node, path+"."+f.name); err != nil {
 				return err
@@ -280,7 +300,8 @@ func (d *decoder) schema(depth int) *schema {
 			name := d.sized()
 			from := d.data
 			f := d.schema(depth + 1)
-			f.name, f.encoded = string(name), from[:len(from)-len(d.data)]
+			f.name, f.lineage, _ = strings.Cut(string(name), beforeLineage)
+			f.encoded = from[:len(from)-len(d.data)]
 			s.fields = append(s.fields, f)
 		}
 		return s
@@ -394,8 +415,9 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 			key, value := n.key.alloc(), n.elem.alloc()
 			enter(*d, 0)
 			d.value(s.key, key)
-			d.plainElement(s, value)
-			n.put(p, key, value)
+			if d.plainElement(s, value) != nil {
+				n.put(p, key, value)
+			}
 		}
 	case n.kind == reflect.Array && length > n.length:
 		d.fail(mistake(s.path, fmt.Sprintf("%d saved elements do not fit an array of %d", length, n.length)))

@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"sync"
 	"unsafe"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // A saved state is magic, a schema and a value. Numbers called n are unsigned varints; all others are little-endian.
@@ -127,6 +129,9 @@ func (f *field) savedName() string {
 	return f.name
 }
 
+// beforeLineage follows the name of a union's variant in a schema, if that has a lineage; see dynamic.Hierarchy.
+const beforeLineage = "\x00"
+
 func appendSchema(b []byte, n *node) []byte {
 	if n.collection != nil {
 		code := byte('c')
@@ -139,7 +144,11 @@ func appendSchema(b []byte, n *node) []byte {
 	case reflect.Struct:
 		b = binary.AppendUvarint(append(b, '{'), uint64(len(n.fields)))
 		for _, f := range n.fields {
-			b = appendSchema(appendSized(b, f.savedName()), f.node)
+			name := f.savedName()
+			if lineage := dynamic.LineageOf(n.typ, f.name); lineage != "" {
+				name += beforeLineage + lineage
+			}
+			b = appendSchema(appendSized(b, name), f.node)
 		}
 		return b
 	case reflect.Array:

@@ -287,3 +287,16 @@ func TestSaveSortsMaps(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStructsOfAMapMayBecomePointers(t *testing.T) {
+	type crate struct{ Gold int }
+	var plain struct{ Crates map[int]crate }
+	pointers := struct{ Crates map[int]*crate }{map[int]*crate{1: {7}, 2: nil}}
+	if err := structs.Load(structs.Save(nil, &pointers), &plain); err != nil || len(plain.Crates) != 1 || plain.Crates[1].Gold != 7 {
+		t.Fatalf("got %v, %v", plain, err)
+	}
+	err := structs.Load(structs.Save(nil, &plain), &pointers)
+	if err != nil || len(pointers.Crates) != 1 || pointers.Crates[1].Gold != 7 {
+		t.Errorf("got %v, %v", pointers, err)
+	}
+}

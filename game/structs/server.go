@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 const inBrowser = false
@@ -160,7 +161,7 @@ func (p *program) declareMessages() error {
 		if t == nil || !isDeclared(t) || !isIdentifier(nameOf(t)) {
 			return mistake(fmt.Sprintf("Messages[%d]", i), "a message is a value of a named type, like Hint{}")
 		}
-		name := lowerCamel(nameOf(t))
+		name := dynamic.LowerCamel(nameOf(t))
 		if names[name] {
 			return mistake(titleOf(t), "another message is also called "+name+"; rename one")
 		}

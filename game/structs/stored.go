@@ -277,8 +277,8 @@ func (r *reading) structure(t reflect.Type, o jsonObject, path string) []byte {
 	for i, f := range matchMembers(fields, o.list, saved) {
 		m := o.list[i]
 		if f != nil {
-			if isUnion && f.plain == dynamic.KindMember { // by its spelling or a note, this may be any member
-				r.noteKind(m.value)
+			if isUnion { // by its spelling or a note, any member may be the kind
+				r.noteMember(t, f.plain, m.value)
 			}
 			list = append(list, jsonMember{f.plain, r.value(f.typ, m.value, path+m.name+".")})
 			continue

@@ -3,6 +3,8 @@ package structs
 import (
 	"reflect"
 	"strings"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // words is a set of the words of a show tag.
@@ -145,19 +147,7 @@ func jsonName(goName string, tags reflect.StructTag) string {
 	if name, _, _ := cut(tagValue(tags, "json"), ','); name != "" {
 		return name
 	}
-	return lowerCamel(goName)
-}
-
-// lowerCamel turns Score into score, VX into vx, HPMax into hpMax and IDs into ids.
-func lowerCamel(name string) string {
-	b := []byte(name)
-	for i := 0; i < len(b) && b[i] >= 'A' && b[i] <= 'Z'; i++ {
-		if startsWord := i > 0 && i+1 < len(b) && b[i+1] >= 'a' && b[i+1] <= 'z'; startsWord && name[i+1:] != "s" {
-			break
-		}
-		b[i] += 'a' - 'A'
-	}
-	return string(b)
+	return dynamic.LowerCamel(goName)
 }
 
 // isIdentifier reports whether a name has only letters, digits and underscores, and does not start with a digit.

@@ -94,6 +94,17 @@ func (t *Tick) addTimer(due uint32, date game.Time, event any) uint32 {
 	return d.LastTimer
 }
 
+// SetTimerEvent implements dynamic.Host.
+func (m *match) SetTimerEvent(id uint32, event any) {
+	for i, x := range slices.Backward(m.deferred.Timers) { // a new timer is mostly among the last
+		if x.ID == id {
+			data, _ := m.tick.encode(event, math.MaxInt) // as it has just done with other references
+			m.deferred.Timers[i] = m.newTimer(x.Due, id, x.name(), data, x.detail())
+			return
+		}
+	}
+}
+
 func (t *Tick) cancelTimer(id uint32) bool {
 	i := slices.IndexFunc(t.deferred.Timers, func(x timer) bool { return x.ID == id })
 	if i >= 0 {

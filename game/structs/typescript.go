@@ -195,7 +195,7 @@ func (ts *tsModule) stateType(path string, s *shown, seen *guard) string {
 func (ts *tsModule) spatialType(n *node) string {
 	var list []string
 	for _, f := range n.fields {
-		list = append(list, "readonly "+lowerCamel(f.name)+": number;")
+		list = append(list, "readonly "+dynamic.LowerCamel(f.name)+": number;")
 	}
 	return ts.named(n.typ, list)
 }

@@ -57,13 +57,12 @@ func (s *schema) bindMovesOf(variant, from, to *schema, path string) error {
 	return nil
 }
 
-// union reads a union into p.
-func (d *decoder) union(s *schema, p unsafe.Pointer) {
-	start := *d
+// unionFields reads the fields of a union into p, including those that have moved.
+func (d *decoder) unionFields(s *schema, p unsafe.Pointer) {
 	var values map[*schema][]byte
 	if s.moves != nil {
 		values = map[*schema][]byte{}
-		ahead := start
+		ahead := *d
 		ahead.findValues(s, values)
 	}
 	moves := slices.DeleteFunc(slices.Clone(s.moves), func(m move) bool { return values[m.variant] == nil })
@@ -71,16 +70,13 @@ func (d *decoder) union(s *schema, p unsafe.Pointer) {
 		m.saved.moving = true
 	}
 	d.structure(s, p)
-	start.settleUnion(s, p)
 	for _, m := range moves {
 		m.saved.moving = false
 		to := p
 		if !m.common {
 			to = *(*unsafe.Pointer)(unsafe.Add(p, m.variant.offset))
 		}
-		if to != nil { // or the saved kind contradicts the saved pointer
-			d.moved(m, values[m.saved], unsafe.Add(to, m.bound.offset))
-		}
+		d.moved(m, values[m.saved], unsafe.Add(to, m.bound.offset))
 	}
 }
 

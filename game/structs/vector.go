@@ -3,6 +3,8 @@ package structs
 import (
 	"reflect"
 	"slices"
+
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
 // spatialWords make one value of the floats in a struct or an array, whatever library it is from.
@@ -67,7 +69,7 @@ func (c *compiler) spatial(n *node, t tag, at location) (s *shown, err error) {
 	each.words |= wordScale
 	var all scalar
 	for _, f := range n.fields {
-		name := lowerCamel(f.name)
+		name := dynamic.LowerCamel(f.name)
 		one, err := newScalar(f.node, each, at.member(name, "."+f.name, f.offset))
 		if err != nil {
 			return nil, err

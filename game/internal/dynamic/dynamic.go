@@ -74,6 +74,8 @@ type Handler struct {
 	Service                 *Service // that a Command leaves its reply to, or nil
 	Version                 uint32   // of a Migration
 
+	HoldsJSON bool // the Argument is as a field with JSONTag
+
 	Choose Chooser // for the Argument, or for the Reply of an Answer
 
 	Defaults unsafe.Pointer // of Settings; an Argument that is never changed
@@ -82,6 +84,9 @@ type Handler struct {
 	NewLocator func() Locator
 	Convert    func(save unsafe.Pointer)
 }
+
+// JSONTag is the key of a tag that marks a field whose strings have the texts of JSON values.
+const JSONTag = "holdsjson"
 
 // A Locator returns a player's save within a value, or nil. It belongs to one goroutine.
 type Locator func(value unsafe.Pointer, player uint32) unsafe.Pointer
@@ -171,6 +176,9 @@ type Host interface {
 
 	// Misfit reports a value that is not kept as a handler has had it.
 	Misfit(problem string)
+
+	// SetTimerEvent replaces the event of a timer by another of its type, if that timer is still running.
+	SetTimerEvent(id uint32, event any)
 
 	// Rewind is structs.Saw for the element at an address, which it changes.
 	Rewind(t reflect.Type, player uint32, element unsafe.Pointer)

@@ -9,7 +9,8 @@ import (
 // for each variant that has fields, and last UnknownField. Only the pointer of the present kind is set.
 //
 // A value whose kind another version has declared has UnknownKind. UnknownField then holds its true kind and its
-// variant, in a form that only package structs reads. So they go wherever the value is moved.
+// variant, in a form that only package structs reads. So they go wherever the value is moved. If the union has a class
+// that the true one extends, the value has that kind instead, and keeps UnknownField: it is a stand-in.
 const (
 	KindField    = "Kind"
 	UnknownField = "UnknownVariant"
@@ -25,7 +26,12 @@ const (
 type Hierarchy struct {
 	// Public has the kinds that a Sees handler of the union is not about.
 	Public []string
+	// Lineages has one for each kind whose values can have a stand-in in a version that lacks it.
+	Lineages []string
 }
+
+// LineageSeparator joins the parts of a lineage: a kind, and those that may stand in for it, the nearest first.
+const LineageSeparator = "<"
 
 // UnknownTag returns the tag of UnknownField in a union with some kinds, which must not have commas or quotes. classes
 // may be nil.
@@ -33,6 +39,7 @@ func UnknownTag(kinds []string, classes *Hierarchy) reflect.StructTag {
 	tag := `json:"` + UnknownMember + `,omitempty" kinds:"` + strings.Join(kinds, ",") + `"`
 	if classes != nil {
 		tag += ` classes:"true" public:"` + strings.Join(classes.Public, ",") + `"`
+		tag += ` lineages:"` + strings.Join(classes.Lineages, ",") + `"`
 	}
 	return reflect.StructTag(tag)
 }
@@ -48,6 +55,16 @@ func KindsOf(t reflect.Type) []string { return unionList(t, "kinds") }
 
 // PublicKindsOf returns Hierarchy.Public of a union, and nil for any other type.
 func PublicKindsOf(t reflect.Type) []string { return unionList(t, "public") }
+
+// LineageOf returns the one of Hierarchy.Lineages that belongs to a field of a type, or "".
+func LineageOf(t reflect.Type, field string) string {
+	for _, lineage := range unionList(t, "lineages") {
+		if kind, _, _ := strings.Cut(lineage, LineageSeparator); VariantField(kind) == field {
+			return lineage
+		}
+	}
+	return ""
+}
 
 func unionList(t reflect.Type, key string) []string {
 	if tag := unionTag(t, key); tag != "" {

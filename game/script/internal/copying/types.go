@@ -4,7 +4,7 @@
 // Numbers and bools have their natural widths. A string, a list and a map begin with their length, and an optional
 // value with a bool. The entries of a map are in the order of their keys. An enum is the index of its value. A struct
 // has its numbers and bools first, and then its other fields. A union is a struct of its common fields, the index of
-// its kind, and the struct of that variant.
+// its kind, and the struct of that variant; see also standIn.
 //
 // A value that has come back is canonical: its lists and maps are not nil, and its enums are not empty. So the saved
 // bytes do not depend on how often it was copied.
@@ -118,7 +118,7 @@ func ArrayOf(elem *Type, length int) *Type {
 func OptionalOf(elem *Type) *Type { return container(reflect.PointerTo(elem.Go), Optional, 1, elem) }
 
 // MapOf returns the type of a map whose keys are integers, strings or enums. Marked values keep their addresses.
-// So does any union of classes, whose saved type would otherwise change with the first class that has a Sees handler.
+// So does any union of classes, among which a save may be searched.
 func MapOf(key, elem *Type) *Type {
 	if elem.inlinesMarked() {
 		elem = container(reflect.PointerTo(elem.Go), Boxed, elem.least, elem)

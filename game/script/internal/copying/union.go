@@ -7,6 +7,9 @@ import (
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
 
+// standIn comes before the index of a kind that stands in for one of another version, with the packed variant.
+const standIn = otherValue - 1
+
 // union is what a union has besides its common fields; see dynamic.KindField.
 type union struct {
 	kinds         []string
@@ -52,6 +55,10 @@ func (u *union) write(w *Writer, p Pointer) {
 	if i < 0 && u.classes { // a client may have the row of the variant before the text of its kind
 		i = slices.IndexFunc(u.variants, func(f Field) bool { return *f.pointerIn(p) != nil })
 	}
+	if packed := *stringAt(p, u.unknown); u.classes && packed != "" {
+		w.Uint32(standIn)
+		w.String(packed)
+	}
 	i = max(i, 0)
 	w.Uint32(uint32(i))
 	if f := &u.variants[i]; f.Type != nil {
@@ -64,12 +71,16 @@ func (u *union) write(w *Writer, p Pointer) {
 }
 
 func (u *union) read(r *Reader, p Pointer) {
-	index := r.Uint32()
+	index, packed := r.Uint32(), ""
+	if index == standIn {
+		packed = r.String()
+		index = r.Uint32()
+	}
 	switch {
 	case index == otherValue:
 		*stringAt(p, u.kind), *stringAt(p, u.unknown) = dynamic.UnknownKind, r.String()
 	case int(index) < len(u.kinds):
-		*stringAt(p, u.kind), *stringAt(p, u.unknown) = u.kinds[index], ""
+		*stringAt(p, u.kind), *stringAt(p, u.unknown) = u.kinds[index], packed
 	default:
 		panic(ErrMalformed)
 	}

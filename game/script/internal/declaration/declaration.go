@@ -243,6 +243,9 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 				tag += " " + key + ":" + strconv.Quote(value)
 			}
 		}
+		if holdsJSON(g.Types[f.Type]) {
+			tag += " " + dynamic.JSONTag + `:"true"`
+		}
 		fields = append(fields, copying.Field{Name: name, Tag: reflect.StructTag(tag), Type: g.Types[f.Type]})
 	}
 	if t.Kind == "union" {
@@ -250,6 +253,9 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 	}
 	return copying.StructOf(t.Name, fields, t.Marked), nil
 }
+
+// holdsJSON reports whether a type is json, or a container of that.
+func holdsJSON(t *copying.Type) bool { return t != nil && (t.JSON || holdsJSON(t.Elem)) }
 
 // goName returns the exported name of a field, under which it is saved.
 func goName(name string) string {
@@ -284,7 +290,7 @@ func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
 	case d.Role == dynamic.Sees: // two types may have one name
 		h.Name = dynamic.NameOf(h.Argument.Go) + " " + strconv.Itoa(d.Argument)
 	}
-	h.Choose = chooser(h.Argument)
+	h.Choose, h.HoldsJSON = chooser(h.Argument), holdsJSON(h.Argument)
 	if d.Role == dynamic.Answer {
 		h.Choose = chooser(h.Reply)
 	}

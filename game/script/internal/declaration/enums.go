@@ -2,7 +2,6 @@ package declaration
 
 import (
 	"github.com/overtime-server/overtime/game/internal/dynamic"
-	"github.com/overtime-server/overtime/game/literals"
 	"github.com/overtime-server/overtime/game/script/internal/copying"
 )
 
@@ -13,7 +12,7 @@ func (g *Game) Enums() map[string][]string {
 	e.add("state", g.State)
 	e.add("result", g.Result)
 	for _, t := range g.Messages {
-		e.add("messages."+literals.LowerCamel(dynamic.NameOf(t.Go)), t)
+		e.add("messages."+dynamic.LowerCamel(dynamic.NameOf(t.Go)), t)
 	}
 	for _, h := range g.Handlers {
 		if h.Role != dynamic.Command {

@@ -50,6 +50,8 @@ func (r *response) effect(item uint8) {
 	case itemCall:
 		s := r.Services[in.Uint32()]
 		structs.Service[any, any]{Name: s.Name, Timeout: s.Timeout, ReadOnly: s.ReadOnly}.Call(t, r.value())
+	case itemTimerEvent:
+		r.script.host.SetTimerEvent(in.Uint32(), r.value())
 	case itemTransfer:
 		r.transfer()
 	case itemGrant:

@@ -55,6 +55,7 @@ const (
 	itemSpent         = 37
 	itemMisfit        = 38
 	itemAskPublish    = 39
+	itemTimerEvent    = 40
 )
 
 // The members of Progress.

@@ -19,7 +19,9 @@ export interface RefField {
   defineNew(holder: object, value: unknown): void;
   /** Changes the slot of an object that has the field. */
   put(holder: object, slot: Slot): void;
-  /** Returns the key to store. The object may also be a literal, with the element in an ordinary property. */
+  /** Returns that slot. The object may also be a literal, with the element in an ordinary property. */
+  slotIn(holder: object): Slot;
+  /** Returns the key to store for it. */
   keyIn(holder: object): Key | null;
 }
 
@@ -171,9 +173,9 @@ function refField(referent: Referent, name: string): RefField {
       (holder as Holder).#slot = slot;
     }
 
-    static keyIn(holder: object): Key | null {
+    static slotIn(holder: object): Slot {
       const has = #slot in holder && (!holder.#isNew || hasAccessor(holder));
-      return referent.key(has ? holder.#slot : referent.slotFor(name, (holder as Members)[name]));
+      return has ? holder.#slot : referent.slotFor(name, (holder as Members)[name]);
     }
   }
   const fixed: PropertyDescriptor = { get: Holder.get, set: Holder.set, enumerable: true };
@@ -183,6 +185,7 @@ function refField(referent: Referent, name: string): RefField {
     define: (holder, slot) => void new Holder(holder, slot, false),
     defineNew: (holder, value) => void new Holder(holder, referent.slotFor(name, value), true),
     put: Holder.put,
-    keyIn: Holder.keyIn,
+    slotIn: Holder.slotIn,
+    keyIn: (holder) => referent.key(Holder.slotIn(holder)),
   };
 }

@@ -103,7 +103,13 @@ export type ClassOf<X> = X extends PlayerClass<infer C> ? C : X;
 
 function classShape(declared: AnyType | PlayerClass<AnyType>, i: number): Shape {
   const where = `argument ${i + 1} of anyOf`;
-  const shape = shapeOf((declared as Partial<PlayerClass<AnyType>> | undefined)?.playerClass ?? declared, where);
+  const type = (declared as Partial<PlayerClass<AnyType>> | undefined)?.playerClass ?? (declared as AnyType);
+  const shape = shapeOf(type, where);
+  const { save: former } = type.tags;
+  if (former !== undefined) {
+    throw new TypeError(`${where}: savedAs is for fields; to rename a class, keep the name that it is stored under, ` +
+      `as in class ${shape.name} extends Base.extend('${former}', { ... })`);
+  }
   if (!shape.class) throw new TypeError(`${where} is no class; write class Rat extends Entity.extend('Rat', {}) {}`);
   if (shape.name === 'unknown') throw new TypeError(`${where}: the name unknown stands for classes of other versions`);
   return shape;
@@ -126,7 +132,7 @@ function baseOf(classes: Shape[]): Shape {
  *
  * It is a {@link union} whose common fields are those of the base, and whose kinds are the names of the classes.
  * Handlers tell them apart with `instanceof`, and clients by `kind`. An element of a class that only another version of
- * the game has is an instance of the base.
+ * the game has is an instance of the nearest listed class that it extends, or else of the base.
  */
 export function anyOf<C extends (AnyType | PlayerClass<AnyType>)[]>(...listed: C): Type<Instances<ClassOf<C[number]>>> {
   const classes = listed.map(classShape);

@@ -94,6 +94,11 @@ export function variantShape({ variants, kindOf }: Shape, value: object): Shape 
   return variants?.get((kindOf ? kindOf(value) : (value as Members)['kind']) as string);
 }
 
+/** Gives an instance the data of its true class, which only another version has. Loops do not see that. @internal */
+export function markStandIn(value: object, packed: string): object {
+  return Object.defineProperty(value, '$variant', { value: packed });
+}
+
 /** Reports whether a field's `show` has a word. @internal */
 export const isShownAs = ({ tags }: AnyType, word: string): boolean =>
   (tags['show'] ?? '').split(',').some((each) => each.trim() === word);
@@ -112,6 +117,11 @@ export function copyOf(shape: Shape, value: unknown): unknown {
       if (shape.class) checkInstance(shape, value);
       const copy = blank(shape.class);
       for (const [key, type] of shape.fields!) {
+        const reference = type.shape.referent?.field(key);
+        if (reference) {
+          reference.define(copy, reference.slotIn(value));
+          continue;
+        }
         const member = (value as Members)[key];
         copy[key] = typeof member === 'object' ? copyOf(type.shape, member) : member;
       }
@@ -119,7 +129,10 @@ export function copyOf(shape: Shape, value: unknown): unknown {
     }
     case 'union': {
       const variant = variantShape(shape, value);
-      return variant ? copyOf(variant, value) : value;
+      if (!variant) return value;
+      const copy = copyOf(variant, value) as object;
+      const { $variant } = value as { $variant?: string };
+      return $variant === undefined || '$variant' in copy ? copy : markStandIn(copy, $variant);
     }
     case 'optional':
       return copyOf(shape.elem!, value);

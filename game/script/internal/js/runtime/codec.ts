@@ -5,7 +5,7 @@ import { isBefore, type Key } from '../game/changes.ts';
 import { fromText, toText } from '../game/json.ts';
 import type { RefField } from '../game/referent.ts';
 import type { AnyType, Shape } from '../game/types.ts';
-import { checkInstance } from '../game/values.ts';
+import { checkInstance, markStandIn } from '../game/values.ts';
 import type { Reader, Writer } from './buffer.ts';
 import { CollectionCodec, type Runs } from './collection.ts';
 import { type Conversion, convert, ranges, unclamped } from './numbers.ts';
@@ -82,6 +82,9 @@ const scalars: Record<string, Scalar | undefined> = {
 
 /** Takes the place of the index of an enum's value, or of a variant, before what another version has stored. */
 const otherValue = 2 ** 32 - 1;
+
+/** Comes before the index of a class that stands in for one of another version, with what that has stored. */
+const standIn = otherValue - 1;
 
 const quote = JSON.stringify;
 
@@ -355,7 +358,9 @@ class Compiler {
       const [before, after] = this.visit(known && fields.length > 0 ? structs.shift() : undefined, 'inner');
       const index = known ? i : otherValue;
       reads.push(`case ${index}: { ${begin} ${before} value = ${make}; ${after} break; }`);
-      writes.push(`case ${quote(kind)}: { ${check} w.uint32(${index}); ${write} return; }`);
+      const packed = `if (v.$variant !== undefined) { w.uint32(${standIn}); w.string(v.$variant); }`;
+      const head = `${known && shape.kindOf ? packed : ''} w.uint32(${index});`;
+      writes.push(`case ${quote(kind)}: { ${check} ${head} ${write} return; }`);
     }
     const [before, after] = this.visit(shape, 'found');
     const otherwise = shape.kindOf
@@ -364,7 +369,11 @@ class Compiler {
     return [
       `const view = r.view; ${common.begin} ${before}
       ${common.values.map((value, i) => `const ${variables[i]} = ${value};`).join(' ')}
-      let value; switch (r.uint32()) { ${reads.join('\n')} } ${after} return value;`,
+      let value, packed, index = r.uint32();
+      if (index === ${standIn}) { packed = r.string(); index = r.uint32(); }
+      switch (index) { ${reads.join('\n')} }
+      if (packed !== undefined) markStandIn(value, packed);
+      ${after} return value;`,
       `${this.check(shape, isObject)} ${common.write} switch (${this.kind(shape)}) { ${writes.join('\n')} }
       ${otherwise}`,
     ];
@@ -412,6 +421,7 @@ export function compile(
   const { classes, references } = compiler;
   const tools = {
     checkInstance, convert, unclamped, unlisted, sorted, fromText, toText, shapes, classes, collections, references,
+    markStandIn,
   };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
     ${[...classes.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}

@@ -270,7 +270,7 @@ export class Program {
         ...shape,
         kind: shape?.kind === 'set' ? 'list' : shape?.kind,
         base: undefined,
-        classes: shape?.kindOf && { public: this.shown.publicKinds.get(shape) },
+        classes: shape?.kindOf && { public: this.shown.publicKinds.get(shape), lineages: this.shown.lineages(shape) },
         key: inner(shape?.key),
         elem: inner(shape?.elem),
         marked: shape && this.marked.has(shape),

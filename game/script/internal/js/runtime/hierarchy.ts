@@ -2,7 +2,7 @@
 // this module finds those.
 
 import type { AnyType, Shape } from '../game/types.ts';
-import { factory, lineageOf } from '../game/values.ts';
+import { factory, isShownAs, lineageOf } from '../game/values.ts';
 import type { Declared, Run } from './declare.ts';
 
 const isA = (shape: Shape, ancestor: Shape): boolean => lineageOf(shape).includes(ancestor);
@@ -19,6 +19,8 @@ export class ShownTypes {
   private readonly all = new Set<Shape>();
   /** For each `anyOf` with a `sees` handler, the kinds that none is about. */
   readonly publicKinds = new Map<Shape, string[]>();
+  /** The types that `sees` handlers are about. */
+  private guarded: Shape[] = [];
 
   constructor(state: Shape) {
     for (const { elem, fields = [] } of this.all.add(state)) {
@@ -31,6 +33,7 @@ export class ShownTypes {
   seeing(handlers: Declared[]): Declared[] {
     const declared = handlers.filter((h) => h.role === 'sees');
     const unused = new Set(declared);
+    this.guarded = declared.map((h) => h.argument!.shape);
     const about = (...shapes: Shape[]) => declared.filter((h) => shapes.some((s) => isA(s, h.argument!.shape)));
     const made: Declared[] = [];
     for (const shape of declared.length > 0 ? this.all : []) {
@@ -52,6 +55,26 @@ export class ShownTypes {
     handlers.delete('unknown');
     this.publicKinds.set(union, [...handlers].flatMap(([kind, list]) => (list.length === 0 ? [kind] : [])));
     return (state, player, element) => runs.get(union.kindOf!(element as object)!)!(state, player, element);
+  }
+
+  /**
+   * Returns dynamic.Hierarchy.Lineages of an `anyOf`. A class that is no player's own must not become that through its
+   * stand-in, nor escape a `sees` handler.
+   */
+  lineages(union: Shape): string[] {
+    const classes = [...classesOf(union).values()].slice(0, -1);
+    const pointers = union.fields!.slice(-classes.length);
+    const players = classes.filter((_, i) => isShownAs(pointers[i]![1], 'player')).map(({ name }) => name);
+    return classes.flatMap((shape) => {
+      const all = lineageOf(shape);
+      const fits = (name: string): boolean => {
+        const ancestor = all.find((each) => each.name === name)!;
+        const staysHidden = this.guarded.every((guarded) => !isA(shape, guarded) || isA(ancestor, guarded));
+        return players.includes(shape.name) || (staysHidden && !players.includes(name));
+      };
+      const ancestors = [...new Set(all.map(({ name }) => name))].slice(1, -1).filter(fits); // the root needs none
+      return ancestors.length > 0 ? [[shape.name, ...ancestors].join('<')] : [];
+    });
   }
 
   /** Returns the shown types that have the fields of a type of `reveal`, or else itself. */

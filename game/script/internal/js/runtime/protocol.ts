@@ -61,6 +61,7 @@ export const enum Item {
   Misfit, // the text about a value that was not kept as the handler had it
 
   AskPublish, // the topic, the key, and the value; the answer is the text of a refusal, or none
+  TimerEvent, // the id of a timer that the handler has started, and its event once more
 }
 
 /** What an engine does while it is in no call of the request; see Host.progress. */

@@ -19,6 +19,13 @@ export function referencesIn(shape: Shape, inCollection = false): Found[] {
   );
 }
 
+const referring = new WeakMap<Shape, boolean>();
+
+export function hasReferences(shape: Shape): boolean {
+  if (!referring.has(shape)) referring.set(shape, referencesIn(shape).length > 0);
+  return referring.get(shape)!;
+}
+
 /** Returns what is wrong with a reference in a game whose state has the type `root`, if anything is. */
 export function problemOf({ name, shape, inCollection }: Found, root: Shape): string | undefined {
   if (inCollection) return `${name} is a ref, which the elements of a collection cannot have; store the key`;

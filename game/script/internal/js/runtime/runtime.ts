@@ -253,7 +253,9 @@ export class Runtime implements Link {
     const call = (): unknown => handler(...all);
     if (state === undefined || all[0] !== state) return call();
     const checked = copies && mayWrite ? () => copies.check(state, call, this.lose) : call;
-    return program.within(state, all[1] === tick ? tick : undefined, checked);
+    const result = program.within(state, all[1] === tick ? tick : undefined, checked);
+    tick?.completeTimers();
+    return result;
   }
 
   /**

@@ -8,12 +8,14 @@ import type { Bot, Channel, Entry, Event, Player, Tick } from '../game/tick.ts';
 import type { TopicKey } from '../game/topics.ts';
 import type { Destination, Transfer } from '../game/transfers.ts';
 import type { AnyType, Type } from '../game/types.ts';
+import { copyOf } from '../game/values.ts';
 import { points, readEntry, readPlayer, readRoster, whole, writeScores } from './arguments.ts';
 import { Reader, Writer } from './buffer.ts';
 import type { Program } from './declare.ts';
 import { Numbers, unclamped } from './numbers.ts';
 import { Ending, Item } from './protocol.ts';
 import type { Generator } from './rand.ts';
+import { hasReferences } from './references.ts';
 import { checkKey, writeKey } from './topics.ts';
 
 /** The request in progress. */
@@ -71,6 +73,7 @@ export class RunningTick implements Tick, Sender {
   #nextID: number; // 0 if only the host can tell
   #roster: Uint8Array | ReturnType<typeof readRoster>;
   #lags: Map<number, number> | undefined; // by player, for this request
+  #referring: [timer: number, type: AnyType, event: unknown][] | undefined; // of the running handler
 
   constructor(link: Link, state: unknown, from: Reader) {
     this.#link = link;
@@ -91,7 +94,7 @@ export class RunningTick implements Tick, Sender {
   /** Copies what is still in the request's memory, which the next request reuses. */
   outlast(): void {
     this.#present();
-    this.#lags = undefined;
+    this.#lags = this.#referring = undefined;
   }
 
   /** Returns what `Date.now` and `performance.now` do: the date, or without a clock the time since the match began. */
@@ -228,7 +231,25 @@ export class RunningTick implements Tick, Sender {
       to.float64(when);
       writeValue(this.#link, to, type, event, 'the event');
     });
-    return from.uint32();
+    const timer = from.uint32();
+    if (hasReferences(type.shape)) (this.#referring ??= []).push([timer, type, copyOf(type.shape, event)]);
+    return timer;
+  }
+
+  /** Follows a handler, which may have added the elements that its timers refer to only after it has started those. */
+  completeTimers(): void {
+    const timers = this.#referring;
+    if (!timers) return;
+    this.#referring = undefined;
+    const link = this.#link;
+    link.program.within(this.#state, undefined, () => {
+      for (const [timer, type, event] of timers) {
+        link.effect(Item.TimerEvent, (to) => {
+          to.uint32(timer);
+          writeValue(link, to, type, event, 'the event');
+        });
+      }
+    });
   }
 
   after<T>(seconds: number, type: Type<T>, event: T): number {

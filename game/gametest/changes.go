@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/finding"
 	"github.com/overtime-server/overtime/game/internal/inspect"
 	"github.com/overtime-server/overtime/game/internal/wording"
@@ -43,7 +44,7 @@ type build struct {
 	enums   map[string]finding.Symbol
 	dropped []string
 
-	scripted bool // its enums are choices of strings, which have no constants
+	choices map[finding.Symbol]finding.Enum // the enums of a game in TypeScript, which have no constants
 }
 
 // newBuild takes a match of a game that has been played. src may be nil.
@@ -62,11 +63,11 @@ func newBuild(def game.Def, match game.Match, src source, o Options) *build {
 		return b
 	}
 	if s, ok := src.(scriptSource); ok {
-		b.scripted = true
-		for field, values := range s.Enums() {
+		b.choices = s.Enums()
+		for field, enum := range b.choices {
 			name := field.Type + "." + field.Member
 			b.Enums[name], b.enums[name] = map[string]string{}, field
-			for _, v := range values {
+			for _, v := range enum.Values {
 				b.Enums[name][v] = strconv.Quote(v)
 			}
 		}
@@ -221,6 +222,9 @@ func (b *build) compare(file *versionFile) (losses []loss, added []inspect.Chang
 		changes = b.documentChanges(file.State, reloaded)
 	}
 	for _, c := range changes {
+		if c.Kind == inspect.FieldRemoved && b.lacksVariant(c.Symbol, &file.Storage) {
+			continue // enumLosses has its kind
+		}
 		c.Name = b.def.Language.Path(c.Name)
 		if c.Kind == inspect.Added || c.Kind == inspect.Widened {
 			added = append(added, c)
@@ -284,13 +288,8 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 			if is == "" || is == was {
 				continue
 			}
-			if b.scripted {
-				list = append(list, loss{name: "value " + name, Finding: finding.Finding{
-					Symbol:      b.enums[enum],
-					Problem:     fmt.Sprintf("%s can no longer be %s", b.def.Language.Path(enum), was),
-					Consequence: "a match or a save that has this value fails",
-					Fix:         "keep it in oneOf, or replace it in a migration",
-				}})
+			if b.choices != nil {
+				list = append(list, loss{name: "value " + name, Finding: b.lostChoice(enum, name, old)})
 				continue
 			}
 			list = append(list, loss{name: "constant " + name, Finding: finding.Finding{
@@ -302,6 +301,44 @@ func (b *build) enumLosses(old *storage) (list []loss) {
 		}
 	}
 	return list
+}
+
+// lostChoice describes a value that an enum of a game in TypeScript no longer has.
+func (b *build) lostChoice(enum, value string, old *storage) finding.Finding {
+	f := finding.Finding{
+		Symbol:      b.enums[enum],
+		Problem:     fmt.Sprintf("%s can no longer be %q", b.def.Language.Path(enum), value),
+		Consequence: "a match or a save that has this value fails",
+		Fix:         "keep it in oneOf, or replace it in a migration",
+	}
+	switch choice, base := b.choices[f.Symbol], f.Symbol.Type; {
+	case choice.Classes:
+		f.Problem = fmt.Sprintf("the class %s is renamed, or no longer in anyOf", value)
+		f.Consequence = fmt.Sprintf("stored instances become those of %s, or of a listed class that they extend", base)
+		f.Fix = fmt.Sprintf("to rename a class, keep the name that it is stored under, as in class NewName extends "+
+			"%s.extend('%s', { ... })", base, value)
+		if i := slices.IndexFunc(choice.Values, func(kind string) bool { return old.Enums[enum][kind] == "" }); i >= 0 {
+			f.Symbol = finding.Symbol{Package: f.Symbol.Package, Type: choice.Values[i]} // probably its new name
+		}
+	case choice.Kinds:
+		f.Consequence = "stored values of that kind become 'unknown'"
+		f.Fix = "keep the variant in the union, or replace its values in a migration"
+	}
+	return f
+}
+
+// lacksVariant reports whether a field was the pointer to a variant whose kind is gone.
+func (b *build) lacksVariant(field finding.Symbol, old *storage) bool {
+	enum := field.Type + "." + dynamic.KindField
+	if !b.choices[b.enums[enum]].Kinds {
+		return false
+	}
+	for kind := range old.Enums[enum] {
+		if b.Enums[enum][kind] == "" && strings.EqualFold(dynamic.VariantField(kind), field.Member) {
+			return true
+		}
+	}
+	return false
 }
 
 func (b *build) definitionLosses(old *storage, loads bool) (list []loss) {

@@ -3,6 +3,7 @@ package gametest
 import (
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/finding"
@@ -15,6 +16,7 @@ type observer struct {
 	sim      *Sim
 	match    inspect.Match // of the running tick; nil in a game on rows
 	found    []finding.Finding
+	owners   []finding.Finding // of the first tick that has had any
 	rounding rounding
 	shots    shots
 
@@ -30,6 +32,9 @@ func (w *observer) step() {
 		w.shots.beginTick(w.sim, w.match)
 	}
 	w.sim.Step()
+	if m, ok := structs.Inspect(w.sim.Match); ok && w.owners == nil {
+		w.owners = m.OwnerFindings()
+	}
 }
 
 // findings returns what the run has shown.
@@ -43,7 +48,7 @@ func (w *observer) findings() []finding.Finding {
 				w.sim.Def.Language.Name("Emit"),
 		})
 	}
-	return append(w.found, w.shots.findings()...)
+	return slices.Concat(w.found, w.owners, w.shots.findings())
 }
 
 // Found implements inspect.Observer.

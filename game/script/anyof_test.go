@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -275,6 +276,7 @@ func TestMistakesInAnyOf(t *testing.T) {
 	for arguments, want := range map[string]string{
 		"":                                 "anyOf takes classes",
 		"A, o.struct('S', {})":             "argument 2 of anyOf is no class",
+		"A.savedAs('Wolf')":                "as in class A extends Base.extend('Wolf', { ... })",
 		"A, F":                             "A and F extend no common base",
 		"A, class extends A {}":            "two classes of anyOf are called A",
 		"A.player()":                       "A.player() needs a field like owner: uint32.show('owner') in E",
@@ -288,5 +290,80 @@ func TestMistakesInAnyOf(t *testing.T) {
 				t.Errorf("got: %v", err)
 			}
 		})
+	}
+}
+
+func TestClassesAreRewoundSentAndGranted(t *testing.T) {
+	t.Parallel()
+	sim := newSim(t, start(t, `
+		class Entity extends o.struct('Entity', { id: o.uint32.show('id'), x: o.float.show('linear') }) {}
+		class Rat extends Entity.extend('Rat', { hp: o.int32.show('all') }) {}
+		class Bat extends Entity.extend('Bat', { wings: o.int32 }) {}
+		const Any = o.anyOf(Bat, Rat), Pet = o.grant('pet', Any);
+		const text = (e) => [e.constructor.name, e.x, e.hp ?? e.wings].join(' ');
+		export default o.rules(o.struct('Match', { all: o.list(Any).show('past') }), {
+			def: { name: 'g', version: 1, rewind: 500, saves: true },
+			start(m) { m.all = [new Rat({ id: 1, hp: 3 }), new Bat({ id: 2, x: 100, wings: 2 })]; },
+			step(m) { for (const e of m.all) e.x++; },
+			input: o.input(o.struct('Input', { fire: o.bool }), (m, t, player, { fire }) => {
+				if (fire) t.log([t.saw(player, Rat, m.all[0]), ...t.saw(player, Entity, m.all)].map(text).join());
+			}),
+			commands: { put: o.request(Any, o.string, (_m, _t, _p, e) => text(e)) },
+			handlers: [o.receive(Pet, (_m, t, _p, e) => t.log(text(e)))],
+		});`).Game(), 0)
+	sim.Join(game.Player{ID: "ann"})
+	sim.Run(20)
+	sim.Input(1, game.Input{Buttons: 1, Seen: 7})
+	sim.Step()
+	expectLogged(t, sim, "Rat 7 3,Rat 7 3,Bat 107 2")
+	expect(t, sim, "put", `{"kind":"Rat","x":1,"hp":4}`, `"Rat 1 4"`)
+	expect(t, sim, "put", `{"kind":"Bat","asBat":{"wings":6}}`, `"Bat 0 6"`)
+	expect(t, sim, "put", `{"kind":"Cat"}`, `there is no kind \"Cat\"`)
+	check(t, sim.Give(1, "pet", map[string]any{"kind": "Rat", "asRat": map[string]int{"hp": 8}}))
+	expectLogged(t, sim, "Rat 0 8")
+}
+
+func TestCheckFindsMistakesWithClasses(t *testing.T) {
+	takesSeconds(t)
+	t.Parallel()
+	const source = `
+class Entity extends o.struct('Entity', { id: o.uint32.show('id'), owner: o.uint32.show('owner') }) {}
+class Hero extends Entity.extend('Hero', {}) {}
+class Hound extends Entity.extend('NAME', { hp: o.int32 }) {}
+const Item = o.union('Item', {}, { gem: {}, KIND: { edge: o.int32 } });
+export default o.rules(o.struct('Match', { all: o.list(o.anyOf(Hero.player(), Hound)).show('all'), item: Item }), {
+  def: { name: 'g', VERSION },
+  join(m, t, { number: owner }) { m.all.push(new Hero({ id: t.newID(), owner }), new PET({ id: t.newID(), owner })); },
+  leave(m, _, number) { m.all = m.all.filter((e) => e.owner !== number); },
+});`
+	versions := t.TempDir()
+	run := func(words ...string) (passed bool, report string) {
+		words = append(words, "NAME", "Wolf", "KIND", "'long-sword'", "PET", "Hound",
+			"VERSION", "version: 2, loads: [1]")
+		entry, built := writeGame(t, strings.NewReplacer(words...).Replace(source)), t.TempDir()
+		check(t, Build(t.Context(), entry, built))
+		var log, out logBuffer
+		p, err := Start(built, Options{Log: log.logger(), Single: true})
+		check(t, err)
+		defer p.Close()
+		o := CheckOptions{Options: gametest.Options{Runs: 1, Ticks: 20, Strict: true}}
+		passed, err = p.Check(filepath.Dir(entry), built, versions, o, &out)
+		check(t, err)
+		return passed, out.String()
+	}
+	if passed, report := run("VERSION", "version: 1"); !passed {
+		t.Fatal(report)
+	}
+	passed, report := run("NAME", "Hound", "KIND", "blade", "PET", "Hero")
+	for _, want := range []string{
+		"game.ts:4: since version 1, the class Wolf is renamed", "extends Entity.extend('Wolf', { ... })",
+		"stored values of that kind become 'unknown'", "game.ts:6: Match.all has two own elements of player",
+	} {
+		if passed || !strings.Contains(report, want) {
+			t.Errorf("no %q in\n%s", want, report)
+		}
+	}
+	if strings.Contains(report, "savedAs") || strings.Contains(report, "oneOf") {
+		t.Errorf("the advice cannot be followed:\n%s", report)
 	}
 }

@@ -35,6 +35,40 @@ func (m *match) StateFindings() (list []finding.Finding) {
 	return list
 }
 
+// OwnerFindings implements inspect.Match.
+func (m *match) OwnerFindings() []finding.Finding {
+	l := m.rules.Def.Language
+	for _, t := range m.layout.root.children {
+		if t.players == nil {
+			continue
+		}
+		if player := t.repeatedPlayer(m.state); player != 0 {
+			return []finding.Finding{{
+				Rule: "own-element", Symbol: m.layout.symbolAt(t.path),
+				Problem: fmt.Sprintf("%s has two own elements of player %d",
+					l.Path(strings.TrimSuffix(t.path, "[]")), player),
+				Consequence: "only one of them has their save and their point of view",
+				Fix: "remove the first when you add the second, or give one a " +
+					l.Choose("variant that is not tagged player", "class without .player()"),
+			}}
+		}
+	}
+	return nil
+}
+
+// repeatedPlayer returns the lowest player who has two own elements in a table of the state itself, or 0.
+func (t *table) repeatedPlayer(state unsafe.Pointer) (repeated uint32) {
+	seen := map[uint32]bool{}
+	t.eachIn(state, func(e entry) {
+		player := cursor{{value: state}, e}.player(t.players)
+		if player != 0 && seen[player] && (repeated == 0 || player < repeated) {
+			repeated = player
+		}
+		seen[player] = true
+	})
+	return repeated
+}
+
 // repeatedKey returns a number that identifies two elements of a table, or 0.
 func (t *table) repeatedKey(parent unsafe.Pointer) (repeated uint64) {
 	seen := map[uint64]bool{}

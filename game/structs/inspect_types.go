@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/dynamic"
 	"github.com/overtime-server/overtime/game/internal/finding"
 )
 
@@ -169,6 +170,10 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			}
 			tags, _ := members(inner, "")
 			tags = slices.DeleteFunc(tags, func(m member) bool { return m.show.has(wordID | wordPlayer) }) // for loading too
+			if dynamic.IsUnion(inner.typ) {
+				// The author has not written the tag of its kind.
+				tags = slices.DeleteFunc(tags, func(m member) bool { return m.name == dynamic.KindField })
+			}
 			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
 			input := m.rules.Input.controls.node
 			hasPurpose := shownTypes[inner.typ] || m.wire[inner.typ] != nil || input != nil && input.typ == inner.typ ||

@@ -77,5 +77,11 @@ type Script interface {
 	// Silenced reports whether a comment accepts a finding.
 	Silenced(Finding) bool
 	// Enums returns the strings that each stored field with a choice of them may have.
-	Enums() map[Symbol][]string
+	Enums() map[Symbol]Enum
+}
+
+// An Enum is the choice of strings that a field has.
+type Enum struct {
+	Values         []string
+	Kinds, Classes bool // they are the kinds of a union, and those are classes
 }

@@ -19,6 +19,8 @@ type Match interface {
 	ConversionFindings(varied bool) []finding.Finding
 	// StateFindings returns the mistakes that the present state shows.
 	StateFindings() []finding.Finding
+	// OwnerFindings returns the mistake that a player has two own elements in one container now.
+	OwnerFindings() []finding.Finding
 
 	// Observe has the match call o during its later Steps.
 	Observe(o Observer)

@@ -92,20 +92,26 @@ func (s *source) reliances() (found []finding.Finding) {
 }
 
 // Enums implements finding.Script.
-func (s *source) Enums() map[finding.Symbol][]string {
-	all := map[finding.Symbol][]string{}
+func (s *source) Enums() map[finding.Symbol]finding.Enum {
+	all := map[finding.Symbol]finding.Enum{}
 	var add func(t *copying.Type, at finding.Symbol)
 	add = func(t *copying.Type, at finding.Symbol) {
 		if t == nil {
 			return
 		}
 		if t.Kind == copying.Enum {
-			all[at] = append(all[at], t.Values...)
+			enum := all[at]
+			enum.Values = append(enum.Values, t.Values...)
+			all[at] = enum
 		}
 		add(t.Key, at)
 		add(t.Elem, at)
 		for _, f := range t.Fields {
-			add(f.Type, finding.SymbolOf(t.Go, f.Name))
+			field := finding.SymbolOf(t.Go, f.Name)
+			if f.Name == dynamic.KindField && dynamic.IsUnion(t.Go) {
+				all[field] = finding.Enum{Values: all[field].Values, Kinds: true, Classes: dynamic.HasClasses(t.Go)}
+			}
+			add(f.Type, field)
 		}
 	}
 	add(s.declared.State, finding.Symbol{})

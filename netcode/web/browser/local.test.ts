@@ -179,12 +179,13 @@ test('a local match and a server send the same rows for the same seed and input'
 
 const TABLE = `import * as o from 'overtime/game';
 const Purse = o.struct('Purse', { gold: o.int32.show('all') });
-class Seat extends o.struct('Seat', { number: o.uint32.show('player') }) {}
+class Seat extends o.struct('Seat', { id: o.uint32.show('id'), number: o.uint32.show('owner') }) {}
 class Player extends Seat.extend('Player', { card: o.uint32.show('own'), purse: Purse.show('all') }) {}
+class Dealer extends Seat.extend('Dealer', {}) {}
 const Ring = o.struct('Ring', {});
 const Rung = o.struct('Rung', { id: o.uint32 });
 const Match = o.struct('Match', {
-  players: o.list(Player).show('all'), goal: o.int32.show('all'), steps: o.int32.show('all'),
+  players: o.list(o.anyOf(Dealer, Player.player())).show('all'), goal: o.int32.show('all'), steps: o.int32.show('all'),
   digger: o.ref(() => Seat, 'players'),
 });
 const price = o.service('price', o.int32, o.int32);
@@ -192,7 +193,8 @@ export default o.rules(Match, {
   def: { name: 'table', version: 1, saves: true },
   settings: o.settings(o.struct('Settings', { goal: o.int32 }), { goal: 1 }, (m, { goal }) => { m.goal = goal; }),
   messages: [Rung],
-  join(m, t, p) { m.players.push(new Player({ number: p.number, card: 1 + t.rand.intN(1e6) })); },
+  start(m) { m.players.push(new Dealer({ id: 99 })); },
+  join(m, t, p) { m.players.push(new Player({ id: p.number, number: p.number, card: 1 + t.rand.intN(1e6) })); },
   step(m) { m.steps++; },
   commands: {
     dig: o.command(o.nothing, (m, _, n) => {
@@ -202,7 +204,9 @@ export default o.rules(Match, {
     ring: o.command(o.nothing, (_, t) => { t.after(0.1, Ring, {}); }),
     ask: o.awaiting(o.int32, price, (_m, _t, _n, count) => count),
   },
-  handlers: [o.playerSave(Purse), o.timer(Ring, (_, t) => t.send(o.all, Rung, { id: t.newID() }))],
+  handlers: [
+    o.playerSave(Purse), o.sees(Dealer, () => false), o.timer(Ring, (_, t) => t.send(o.all, Rung, { id: t.newID() })),
+  ],
 });`;
 const PAGE = `<!doctype html><link rel="icon" href="data:,">
 <meta http-equiv="Content-Security-Policy" content="script-src 'self' 'wasm-unsafe-eval'">

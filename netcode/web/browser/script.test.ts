@@ -19,7 +19,7 @@ const PAGE = `<!doctype html><link rel="icon" href="data:,">
 <meta http-equiv="Content-Security-Policy" content="script-src 'self' 'wasm-unsafe-eval'">`;
 
 interface Game {
-  state: { players: { number: number; x: number; y: number }[]; shots?: { id: number; born: number }[] };
+  state: { players: { number: number; x: number; y: number; kind?: string }[]; shots?: { id: number; born: number }[] };
   commands: object;
   messages: { bang: object };
   input: { x?: number; y?: number; fire?: boolean; cheat?: boolean };
@@ -232,6 +232,48 @@ test('a movement is predicted that depends on subclasses, references, a set and 
     t.diagnostic(JSON.stringify(got));
     return got.ahead > 60 && got.corrections <= 15;
   }, 240_000);
+  assert.deepEqual([tab.problems, await warningsOf(tab)], [[], '']);
+});
+
+const MARSH = `import * as o from 'overtime/game';
+const place = o.float.show('linear,scale=100');
+class Entity extends o.struct('Entity', {
+  id: o.uint32.show('id'), owner: o.uint32.show('owner'), number: o.uint32.show('all'), x: place, y: place,
+}) {}
+class Wisp extends Entity.extend('Wisp', { pull: o.int32.show('all') }) {}
+class Trap extends Entity.extend('Trap', {}) {}
+class Hero extends Entity.extend('Hero', {
+  steps: o.int32.show('own'), guide: o.ref(() => Wisp, 'players').show('all'),
+}) {
+  move(x, y) {
+    this.x += 10 * x + (this.steps++ % 2 ? 1 : -1) * this.guide.pull;
+    this.y += 10 * y;
+  }
+}
+export default o.rules(o.struct('Match', { players: o.list(o.anyOf(Wisp, Hero.player(), Trap)).show('predict') }), {
+  def: { name: 'marsh', version: 1 },
+  join(m, t, { number }) {
+    const guide = new Wisp({ id: t.newID(), pull: 2 });
+    m.players.push(new Trap({ id: t.newID() }), guide, new Hero({ id: t.newID(), owner: number, number, guide }));
+  },
+  input: o.input(o.struct('Input', { x: o.float, y: o.float }), (m, _, number, { x, y }) => {
+    m.players.find((e) => e instanceof Hero && e.owner === number)?.move(x, y);
+  }),
+  handlers: [o.sees(Trap, () => false)],
+});`;
+
+test('a movement is predicted in one container of entities', async (t) => {
+  const tab = await play(t, tool, buildScript(t, { 'game.ts': MARSH }));
+  await until('a walk with few corrections', async () => {
+    const got = await walk(tab);
+    t.diagnostic(JSON.stringify(got));
+    return got.ahead > 60 && got.corrections <= 15;
+  }, 240_000);
+  const kinds = await tab.evaluate(() => {
+    const { match } = globalThis as unknown as Playing;
+    return [match.state, match.frame()].map((state) => state!.players.map(({ kind }) => kind).sort());
+  });
+  assert.deepEqual(kinds, [['Hero', 'Wisp'], ['Hero', 'Wisp']]);
   assert.deepEqual([tab.problems, await warningsOf(tab)], [[], '']);
 });
 

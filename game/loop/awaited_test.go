@@ -45,7 +45,7 @@ func wagerDef() game.Def {
 	type tick = structs.Tick
 	do := func(m *wager, t *tick, player uint32, order string) error {
 		switch order {
-		case "timer", "timer and end":
+		case "timer", "timer and end", "timer and removal":
 			t.After(0.1, timeout{3 - player, order})
 		case "date":
 			t.At(t.Now()+100, timeout{3 - player, order})
@@ -103,6 +103,9 @@ func wagerDef() game.Def {
 				m.lose(t, x.Loser, x.Then)
 				if x.Then == "timer and end" {
 					t.End("timeout")
+				}
+				if x.Then == "timer and removal" {
+					delete(m.Purses, x.Loser)
 				}
 			}),
 			structs.Answer(referee, func(m *wager, t *tick, loser uint32, _ bool, _ error) error {
@@ -193,7 +196,7 @@ func (w *wagerRig) wantAwaited(want ...AwaitedSave) {
 var awaitedA = AwaitedSave{ID: "a", Player: 1, Lease: 1}
 
 func TestEventWaitsForAYieldedSave(t *testing.T) {
-	for _, event := range []string{"timer", "date", "answer"} {
+	for _, event := range []string{"timer", "date", "answer", "timer and removal"} {
 		inWager(t, event, func(w *wagerRig) {
 			w.do(w.b, event)
 			if event == "answer" {

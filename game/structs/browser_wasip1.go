@@ -31,6 +31,8 @@ func (m *match) input(player uint32, in game.Input) {
 func (*match) During(uint32) (restore func())              { return func() {} }
 func (*match) Misfit(string)                               {}
 func (*match) SetTimerEvent(uint32, any)                   {}
+func (*match) SaveRemoved(uint32, unsafe.Pointer)          {}
+func (*match) SaveAdded(uint32)                            {}
 func (*match) recovers() bool                              { return false }
 func registerConverter(reflect.Type, func(unsafe.Pointer)) {}
 
@@ -135,6 +137,7 @@ func (*mapVisitor) sorted(t *table, p unsafe.Pointer) []entry {
 func (*Tick) readSave(uint32, any) error       { return nil }
 func (*Tick) writeSave(uint32, any, any) error { return nil }
 func (*match) saveBytes(uint32, []byte)        {}
+func (*match) imageSaves()                     {}
 func (*match) findLiveSaves()                  {}
 func (*match) abandoned() bool                 { return false }
 func (m *match) runStep()                      { m.rules.Step(m.state, &m.tick) }

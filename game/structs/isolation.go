@@ -112,6 +112,7 @@ func (m *match) tellUnsaved(player uint32, why error) {
 func (m *match) endHandler() {
 	if m.rules.Def.Saves && !m.tick.Predicting {
 		m.closePayments()
+		m.followSaves()
 		m.checkSaves(m.running)
 	}
 	m.running, m.subject, m.saves.sent = cause.ID{}, 0, nil
@@ -190,6 +191,9 @@ func (m *match) unjoined(t *game.Tick) (players []uint32) {
 
 // endStep follows the last handler of a Step.
 func (m *match) endStep() {
+	if len(m.saves.moved) > 0 { // by queued input, without a Rules.Step after it
+		m.endHandler()
+	}
 	m.closeLedger()
 	m.writeLiveSaves()
 	m.dropUnsaved()

@@ -236,6 +236,7 @@ func (m *match) advance(t *game.Tick) {
 	if m.abandoned() {
 		return
 	}
+	m.imageSaves()
 	if m.rules.Input.apply != nil && !m.roundIsOver() {
 		for i := range t.Players {
 			if p := &t.Players[i]; !p.Spectator {

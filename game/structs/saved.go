@@ -41,9 +41,16 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // An event after which the struct is too large or has a NaN does not happen. If Rules.Step makes it so, its player is
 // removed before that Step.
 //
-// The struct is saved at the end of every tick that changes it, and before Rules.Leave. To change it in a Leave that
-// also removes it, use [SetSaved]. The rules of SetSaved apply: a stored save that does not fit T is kept as it is. Its
-// player is kicked after Rules.Join, which may still repair it with [Tick.Save].
+// The struct is saved at the end of every tick that changes it. The rules of [SetSaved] apply: a stored save that does
+// not fit T is kept as it is. Its player is kicked after Rules.Join, which may still repair it with [Tick.Save].
+//
+// If each such struct is behind a pointer of its own, as in a []*Hero or a map[uint32]*Hero, one that is removed from
+// the state is saved as it was last. A []Hero overwrites what it removes, so there it is saved as it was after the
+// tick's commands, timers and other events, or, if one of those removes it, after its player's own last event. To
+// change it later than that and remove it, use SetSaved. The same goes for a struct that loses its player but stays.
+//
+// A struct that takes the place of another within one handler becomes the save. To get the stored save into a new one,
+// remove the old one in an earlier tick, or call [Saved] in between.
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

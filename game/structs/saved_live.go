@@ -28,6 +28,7 @@ type liveSaves struct {
 	rewritten []byte // the first that Tick.Save has written since the last join; see SaveLosses
 
 	saveChecks
+	removals
 	payments
 }
 
@@ -49,6 +50,9 @@ func (p *program) declareSave(h *callback, def *game.Def) error {
 		}
 	}
 	p.playerSave, p.firstSave = h, sync.OnceValue(p.makeFirstSave)
+	if p.rules.newScript == nil {
+		p.findSaveHolders()
+	}
 	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
 	_, _, err := formatOf(reflect.New(h.argument).Interface())
 	return cmp.Or(err, checkConverter(h.argument))
@@ -60,11 +64,11 @@ func (m *match) liveSave(player uint32) any {
 		return nil
 	}
 	live := m.playerSave.locate(m.state, player)
-	if live == nil {
-		if m.saves.absent == nil {
-			m.saves.absent = map[uint32]bool{}
-		}
-		m.saves.absent[player] = true
+	if s := &m.saves; live == nil && !s.absent[player] {
+		m.noteRemoved(player)
+		put(&s.absent, player, true)
+	} else if live != nil && m.saveHolders != nil {
+		put(&s.addresses, player, live)
 	}
 	return live
 }
@@ -100,6 +104,8 @@ func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) erro
 	m.revertYielded(player)
 	m.script.settle()
 	live, data := m.liveSave(player), []byte(nil)
+	delete(m.saves.images, player)
+	delete(m.saves.removed, player)
 	if live != nil {
 		delete(m.saves.written, player)
 		delete(m.saves.absent, player)
@@ -123,26 +129,29 @@ func (m *match) replaceLiveSave(player uint32, defaults any, by saveWriter) erro
 // writeLiveSave stores a player's live save if it has changed. The error is that of the last attempt.
 func (m *match) writeLiveSave(player uint32) error {
 	live := m.liveSave(player)
-	if live == nil {
-		return nil
+	if err := m.writeRemoved(player); err != nil || live == nil {
+		return err
 	}
-	s := &m.saves
-	if s.absent[player] {
+	if m.saves.absent[player] {
 		_ = m.loadLiveSave(player, live) // the write fails too
 	}
 	if m.isYielded(player) { // see revertYielded
 		return nil
 	}
+	return m.writeChanged(player, live)
+}
+
+// writeChanged is writeLiveSave for a save that may have left the state.
+func (m *match) writeChanged(player uint32, live any) error {
+	s := &m.saves
+	delete(s.images, player)
 	last := s.written[player]
 	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, last.image) {
 		return last.err
 	}
 	last.image, s.scratch = s.scratch, last.image
 	last.err = m.tick.storeSave(player, live, reflect.New(m.playerSave.argument).Interface())
-	if s.written == nil {
-		s.written = map[uint32]writtenSave{}
-	}
-	s.written[player] = last
+	put(&s.written, player, last)
 	return last.err
 }
 
@@ -154,6 +163,7 @@ func (m *match) writeLiveSaves() {
 	for _, s := range m.seats {
 		m.commitLiveSave(s.Number)
 	}
+	m.saves.handled, m.saves.moved = false, nil
 }
 
 func (m *match) join(p game.Player) {
@@ -215,4 +225,5 @@ func (m *match) leave(player uint32) {
 	m.commitLiveSave(player)
 	delete(m.saves.written, player)
 	delete(m.saves.absent, player)
+	delete(m.saves.addresses, player)
 }

@@ -57,11 +57,20 @@ func (m *match) revertYielded(player uint32) {
 		return
 	}
 	live := m.liveSave(player)
+	last := m.saves.removed[player]
+	if last != nil {
+		delete(m.saves.removed, player)
+		delete(m.saves.yielded, player)
+		live = last
+	}
 	if live == nil || bytes.Equal(Save(nil, live), before) {
 		return
 	}
 	changed, _ := m.tick.encodeSave(player, live) // a refusedWrite may have none
 	m.refuseYielded(player, changed)
+	if last != nil {
+		return
+	}
 	m.script.settle() // or its copy would bring the change back
 	m.script.loaded()
 	if err := Load(before, m.liveSave(player)); err != nil {

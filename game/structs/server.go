@@ -36,6 +36,8 @@ type server struct {
 	firstSave  func() []byte           // see FirstSave
 	kept       []field                 // of the state, from one round to the next
 
+	saveHolders map[*node]bool // the parts of the state that lead to a live save; see findSaveHolders
+
 	acceptsGrants bool // Def.Grants is not empty
 }
 

@@ -133,6 +133,10 @@ func (m *match) commitLiveSave(player uint32) {
 		delete(s.blameless, player)
 		return
 	}
+	if s.removed[player] != nil {
+		delete(s.removed, player)
+		defer m.commitLiveSave(player) // they may have a new one
+	}
 	f, ok := faultOf(player, err)
 	if !ok || s.blameless == nil || bytes.Equal(s.written[player].image, s.blameless[player]) {
 		return

@@ -105,6 +105,7 @@ const (
 	FinalPurchases = Behavior(journal.Format12) // a match that has ended waits for its buyers as a leave does
 	StayingBuyers  = Behavior(journal.Format12) // a command that awaits a service is refused during a transfer
 	RefundedPayers = Behavior(journal.Format12) // a grant whose payer SendFrom names is refunded
+	RemovedSaves   = Behavior(journal.Format12) // a save that leaves the state is stored as it was last
 
 	Topics = Behavior(journal.Format12) // a match can publish, and hears what others do
 )

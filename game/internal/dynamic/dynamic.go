@@ -180,6 +180,11 @@ type Host interface {
 	// SetTimerEvent replaces the event of a timer by another of its type, if that timer is still running.
 	SetTimerEvent(id uint32, event any)
 
+	// SaveRemoved reports that a player's element has left the state, with its last save. The host keeps that memory.
+	SaveRemoved(player uint32, save unsafe.Pointer)
+	// SaveAdded reports that a player has a new element, in which their stored save belongs.
+	SaveAdded(player uint32)
+
 	// Rewind is structs.Saw for the element at an address, which it changes.
 	Rewind(t reflect.Type, player uint32, element unsafe.Pointer)
 	// RewindReadsState reports whether the state in Go must be up to date for the next Rewind.

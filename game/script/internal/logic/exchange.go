@@ -274,6 +274,10 @@ func (r *response) item(item uint8) {
 		r.spend(in.Uint32(), time.Duration(in.Uint32())*time.Microsecond)
 	case itemMisfit:
 		r.script.host.Misfit(in.String())
+	case itemSaveRemoved:
+		r.script.host.SaveRemoved(in.Uint32(), readNew(r.save, in))
+	case itemSaveAdded:
+		r.script.host.SaveAdded(in.Uint32())
 	case itemThrown:
 		r.leaveInput()
 		call := int(int32(in.Uint32()))

@@ -51,12 +51,13 @@ type Runaway interface {
 type program struct {
 	*declaration.Game
 	newTenant func() Tenant
+	save      *copying.Type // of playerSave, or nil
 }
 
 // Game returns the definition of a declared game, whose handlers run in the sessions of tenants. Any goroutine may call
 // newTenant. As with structs.Rules.Game, the definition's Err names a mistake in the declaration.
 func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
-	p := &program{declared, newTenant}
+	p := &program{Game: declared, newTenant: newTenant}
 	rules := dynamic.Rules[*structs.Tick, *structs.Bot]{
 		Def: p.Def, State: p.State.Go, InputDelay: p.InputDelay, Messages: zeros(p.Messages), Reveal: zeros(p.Reveal),
 		NewScript: p.newScript,
@@ -80,8 +81,11 @@ func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
 			answered[h.Name] = true
 		case h.Service != nil:
 			answered[h.Service.Name] = true
-		case h.Converts:
-			h.Convert = func(save unsafe.Pointer) { p.convert(i, save) }
+		case h.Role == dynamic.PlayerSave:
+			p.save = h.Argument
+			if h.Converts {
+				h.Convert = func(save unsafe.Pointer) { p.convert(i, save) }
+			}
 		}
 		rules.Handlers = append(rules.Handlers, h.Handler)
 	}

@@ -56,6 +56,8 @@ const (
 	itemMisfit        = 38
 	itemAskPublish    = 39
 	itemTimerEvent    = 40
+	itemSaveRemoved   = 41
+	itemSaveAdded     = 42
 )
 
 // The members of Progress.

@@ -26,6 +26,7 @@ type script struct {
 	stepping bool // between Begin and End
 	opened   bool // the request or the engine has a copy of the state
 	stale    bool // and handlers have run on it, or are queued
+	inputs   bool // and input has, whose removed saves only the next call or the last copy reports
 
 	runs struct{ changes, looks, sights recent } // by the kind of session
 
@@ -71,6 +72,7 @@ func (s *script) Changed() {
 func (s *script) discard() {
 	s.close()
 	s.opened, s.stale = false, false
+	s.inputs = false
 	s.settings = nil
 }
 
@@ -97,7 +99,7 @@ func (s *script) Sync() {
 
 // Settle implements dynamic.Script.
 func (s *script) Settle() {
-	if s.stale {
+	if s.stale || s.inputs {
 		_ = s.copyBack(true) // likewise
 	}
 	s.discard()
@@ -132,6 +134,7 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 	}
 	s.noteSettings(handler, c)
 	s.prepare(h.Role, c)
+	s.inputs = h.Role == dynamic.Input && s.save != nil
 	if h.Role == dynamic.Input {
 		s.call(handler, c.Number)
 		h.Argument.Write(&s.request, c.Argument)

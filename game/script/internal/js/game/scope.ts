@@ -9,6 +9,8 @@ export interface Scope {
   readonly root: Shape;
   readonly state: unknown;
   readonly tick: Tick | undefined;
+  /** Is told of each value that a new struct gets for a field that it was not given. */
+  readonly saves?: { defaulted(shape: Shape, value: unknown): void } | undefined;
 }
 
 /** There is none outside a handler. @internal */

@@ -1,6 +1,7 @@
 // Makes and copies the values of declared types. Games do not import this module.
 
 import { toText } from './json.ts';
+import { scope } from './scope.ts';
 import type { AnyType, Factory, Shape } from './types.ts';
 
 type Members = Record<string, unknown>;
@@ -40,6 +41,12 @@ const watchFields = (by: Undeclared): void => void (undeclared = by);
 const notDeclared = (name: string, key: string): string =>
   `${name}.${key} is not declared, and would be lost after the tick; add it to the struct`;
 
+function defaultOf(shape: Shape): unknown {
+  const value = shape.make();
+  scope?.saves?.defaulted(shape, value);
+  return value;
+}
+
 /** Sets all fields of a struct. @internal */
 export function fill(name: string, value: object, fields: FieldList, given: object | undefined): object {
   let unused = 0;
@@ -50,7 +57,7 @@ export function fill(name: string, value: object, fields: FieldList, given: obje
     const member = isGiven ? (given as Members)[key] : undefined;
     const { shape } = type;
     if (shape.referent) shape.referent.field(key).defineNew(value, member);
-    else (value as Members)[key] = member ?? shape.make();
+    else (value as Members)[key] = member ?? defaultOf(shape);
   }
   if (unused > 0 && Object.getPrototypeOf(given) === Object.prototype) { // an instance of another class keeps its own
     const key = Object.keys(given!).find((k) => !Object.hasOwn(value, k) && (given as Members)[k] !== undefined);

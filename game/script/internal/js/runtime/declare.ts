@@ -16,6 +16,7 @@ import { ShownTypes } from './hierarchy.ts';
 import { Numbers } from './numbers.ts';
 import { protocol } from './protocol.ts';
 import { problemOf, referencesIn, storedShape } from './references.ts';
+import { Saves, type Walk, walkOf } from './saves.ts';
 import type { Link } from './tick.ts';
 
 export type Run = (...all: unknown[]) => unknown;
@@ -137,6 +138,8 @@ export class Program {
   private readonly indexes = new Map<Shape, number>();
   private readonly marked = new Set<Shape>();
   private readonly root: Shape;
+  private readonly save: Shape | undefined;
+  private walk: Walk | undefined;
 
   constructor(
     readonly game: Game<unknown>,
@@ -166,8 +169,8 @@ export class Program {
     for (const h of this.handlers) {
       if (h.role === 'sees' || h.role === 'playerSave') this.marked.add(h.argument!.shape);
     }
-    const save = this.handlers.find((h) => h.role === 'playerSave')?.argument?.shape;
-    this.codecs = compile(this.shapes, this.marked, save, this.stored, this.hooks, link);
+    this.save = this.handlers.find((h) => h.role === 'playerSave')?.argument?.shape;
+    this.codecs = compile(this.shapes, this.marked, this.save, this.stored, this.hooks, link);
   }
 
   /** `used` has a type once for each use. Only the uses that stay within a match may have references. */
@@ -191,8 +194,19 @@ export class Program {
   private readonly stored = (field: AnyType): Shape => storedShape(field, this.root);
 
   /** Runs what may use `current` or a reference. */
-  within<T>(state: unknown, tick: Tick | undefined, run: () => T): T {
-    return this.game.within!({ root: this.root, state, tick }, run);
+  within<T>(state: unknown, tick: Tick | undefined, run: () => T, saves?: Saves): T {
+    return this.game.within!({ root: this.root, state, tick, saves }, run);
+  }
+
+  /** Begins to follow the saves in a copy of the state, if the game has any. */
+  followSaves(state: unknown): Saves | undefined {
+    const { root, save } = this;
+    const walk = save && (this.walk ??= walkOf(root, save));
+    return walk && new Saves(save, walk, state);
+  }
+
+  writeSave(to: Writer, save: unknown): void {
+    this.codecs[this.indexes.get(this.save!)!]!.write(to, save, 'the save');
   }
 
   private revealed(): AnyType[] {

@@ -62,6 +62,9 @@ export const enum Item {
 
   AskPublish, // the topic, the key, and the value; the answer is the text of a refusal, or none
   TimerEvent, // the id of a timer that the handler has started, and its event once more
+
+  SaveRemoved, // the player, and their save as it was last
+  SaveAdded, // the player
 }
 
 /** What an engine does while it is in no call of the request; see Host.progress. */

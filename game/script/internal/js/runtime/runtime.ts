@@ -14,6 +14,7 @@ import type { Declared, Program, Run } from './declare.ts';
 import { convert, Numbers } from './numbers.ts';
 import { Item, Op, Progress } from './protocol.ts';
 import { Generator } from './rand.ts';
+import type { Moves, Saves } from './saves.ts';
 import { type Link, readBot, RunningTick } from './tick.ts';
 import { writeHeard } from './topics.ts';
 
@@ -25,6 +26,7 @@ export interface Session {
   ran?: Declared[];
   state?: unknown;
   tick?: RunningTick;
+  saves?: Saves | undefined;
   /** The match has a format without behavior.FittedValues. */
   earlier?: boolean;
   collections?: Hooks['collections'];
@@ -51,6 +53,9 @@ const isRefusal = (value: unknown): value is Refusal => typeof (value as Partial
 
 /** The roles whose handlers may return a refusal. */
 const refusing = new Set(['command', 'handle', 'answer', 'start', 'settings', 'door', 'room', 'named', 'receive']);
+
+/** The roles whose refusals undo their changes. */
+const undone = new Set(['command', 'handle', 'receive']);
 
 /** The roles whose handlers cannot change the state, and so cannot lose a write. */
 const reading = new Set(['scores', 'bots', 'nextDeadline', 'door', 'topics']);
@@ -107,6 +112,15 @@ export class Runtime implements Link {
   private readonly lose = (error: Error): void => {
     if (this.strict || (this.tick && !this.session.earlier)) throw error;
     this.report(error.message);
+  };
+
+  private readonly moves: Moves = {
+    removed: (player, save) =>
+      this.effect(Item.SaveRemoved, (to) => {
+        to.uint32(player);
+        this.program.writeSave(to, save);
+      }),
+    added: (player) => this.effect(Item.SaveAdded, (to) => to.uint32(player)),
   };
 
   private sendProblem(): void {
@@ -227,6 +241,7 @@ export class Runtime implements Link {
         session.earlier = from.bool();
         if (session.earlier) program.hooks.numbers = Numbers.Exact;
         this.tick = session.tick = new RunningTick(this, session.state, from);
+        if (!session.earlier && !this.tick.predicting) session.saves = program.followSaves(session.state);
         return;
       case Op.Rand:
         return this.rand.read(from);
@@ -253,7 +268,7 @@ export class Runtime implements Link {
     const call = (): unknown => handler(...all);
     if (state === undefined || all[0] !== state) return call();
     const checked = copies && mayWrite ? () => copies.check(state, call, this.lose) : call;
-    const result = program.within(state, all[1] === tick ? tick : undefined, checked);
+    const result = program.within(state, all[1] === tick ? tick : undefined, checked, this.session.saves);
     tick?.completeTimers();
     return result;
   }
@@ -288,8 +303,9 @@ export class Runtime implements Link {
    * The number of bots goes with a session's last state, because the server asks for it in every tick. In an earlier
    * one, later handlers would see what `bots` has changed.
    */
-  private copy({ state, ran = [] }: Session, last: boolean): void {
-    const { bots } = this.program;
+  private copy({ state, ran = [], saves }: Session, last: boolean): void {
+    const { bots, input } = this.program;
+    if (last && input && !ran.some((h) => h.role === 'step')) saves?.check(this.moves); // any other copy is optional
     this.sendState();
     ran.length = 0;
     if (!bots || !this.tick || !last) return;
@@ -321,9 +337,12 @@ export class Runtime implements Link {
       return this.effect(Item.Result, (to) => codec.write(to, save, 'the save'));
     }
     const { run } = h;
+    const { saves } = this.session;
+    if (h.role === 'step' && program.input) saves?.check(this.moves); // once for the input of all players
     if (h.role === 'step') this.beginStep();
     const all = this.argumentsOf(h, state, number, from);
     const result = this.run(run, state, all, !reading.has(h.role));
+    if (saves && !(isRefusal(result) && undone.has(h.role))) saves.check(this.moves);
     if (isRefusal(result)) {
       if (!refusing.has(h.role) && result.$logged) return;
       if (!refusing.has(h.role)) throw new TypeError(`${h.role} cannot refuse`);

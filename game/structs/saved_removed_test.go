@@ -1,0 +1,184 @@
+package structs_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+type pouch struct{ Gold int32 }
+
+type delver struct {
+	Number uint32
+	Pouch  pouch
+}
+
+// In a barrow, each handler does to player 1 what a list of words says. E is delver or *delver.
+type barrow[E any] struct {
+	Delvers         []E
+	Pile            int32 `show:"all"`
+	InStep, InLeave string
+}
+
+func delverOf[E any](e *E) *delver {
+	if p, ok := any(*e).(*delver); ok {
+		return p
+	}
+	return any(e).(*delver)
+}
+
+func (m *barrow[E]) find(player uint32) *delver {
+	for i := range m.Delvers {
+		if d := delverOf(&m.Delvers[i]); d.Number == player {
+			return d
+		}
+	}
+	return nil
+}
+
+func (m *barrow[E]) add(player uint32) {
+	e, ok := any(&delver{Number: player}).(E)
+	if !ok {
+		e = any(delver{Number: player}).(E)
+	}
+	m.Delvers = append(m.Delvers, e)
+}
+
+func (m *barrow[E]) act(t *structs.Tick, words string) error {
+	for word := range strings.FieldsSeq(words) {
+		switch d := m.find(1); word {
+		case "drop":
+			m.Pile += d.Pouch.Gold
+			d.Pouch.Gold = 0
+		case "earn":
+			d.Pouch.Gold += 2
+		case "remove":
+			m.Delvers = slices.DeleteFunc(m.Delvers, func(e E) bool { return delverOf(&e).Number == 1 })
+		case "add":
+			m.add(1)
+		case "vacate":
+			*d = delver{}
+		case "read":
+			_, _ = structs.Saved[pouch](t, 1)
+		case "set":
+			_ = structs.SetSaved(t, 1, pouch{7})
+		case "refuse":
+			return errors.New("no")
+		}
+	}
+	return nil
+}
+
+func barrowDef[E any]() game.Def {
+	type (
+		state = barrow[E]
+		tick  = structs.Tick
+	)
+	do := func(m *state, t *tick, _ uint32, order string) error {
+		switch when, words, _ := strings.Cut(order, ":"); when {
+		case "step":
+			m.InStep = words
+		case "leave":
+			m.InLeave = words
+		default:
+			return m.act(t, words)
+		}
+		return nil
+	}
+	find := func(m *state, player uint32) *pouch {
+		if d := m.find(player); d != nil {
+			return &d.Pouch
+		}
+		return nil
+	}
+	return structs.Rules[state]{
+		Def:   game.Def{Name: "barrow", Version: 1, Saves: true},
+		Join:  func(m *state, _ *tick, p game.Player) { m.add(p.Number) },
+		Leave: func(m *state, t *tick, _ uint32) { _ = m.act(t, m.InLeave) },
+		Step: func(m *state, t *tick) {
+			_ = m.act(t, m.InStep)
+			m.InStep = ""
+		},
+		Commands: []structs.Handler[state]{structs.Command("do", do)},
+		Handlers: []structs.Handler[state]{structs.PlayerSave(find)},
+	}.Game()
+}
+
+// playBarrow runs some orders in one tick, and returns the pile and the stored gold of player 1, who has had 10.
+// Player 1 sends those that begin with "own", and player 2 the others.
+func playBarrow[E any](t *testing.T, orders string, reload bool) string {
+	sim, err := gametest.New(barrowDef[E](), game.Setup{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim.Saves = map[uint32][]byte{1: []byte(`{"Gold":10}`)}
+	sim.Join(game.Player{})
+	sim.Join(game.Player{})
+	sim.Step()
+	if reload { // as on a node that takes over
+		if err := sim.Match.Load(sim.Match.Save(nil)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for order := range strings.SplitSeq(orders, ", ") {
+		sender := uint32(2)
+		if strings.HasPrefix(order, "own") {
+			sender = 1
+		}
+		sim.Command(sender, fmt.Appendf(nil, "do %q", order))
+		if strings.HasPrefix(order, "leave") {
+			sim.Leave(1)
+		}
+	}
+	sim.Run(2)
+	var stored pouch
+	if err := json.Unmarshal(sim.Saves[1], &stored); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprint(structs.State[barrow[E]](sim.Match).Pile, stored.Gold)
+}
+
+func TestTheSaveOfARemovedStruct(t *testing.T) {
+	anywhere := map[string]string{
+		"own:drop, other:remove":                     "10 0",
+		"other:drop, step:remove":                    "10 0",
+		"other:drop, step:vacate":                    "10 0",
+		"other:drop, leave:remove":                   "10 0",
+		"own:earn, own:remove, other:add, step:earn": "0 14",
+		"other:remove, step:add":                     "0 10",
+		"step:remove read add":                       "0 10",
+		"step:remove add":                            "0 0",
+		"step:vacate":                                "0 10",
+		"own:earn, step:remove set":                  "0 7",
+		"own:earn, step:set remove":                  "0 7",
+		"leave:earn remove set":                      "0 7",
+		"own:drop remove refuse":                     "0 10",
+	}
+	byPointer := map[string]string{
+		"own:drop remove":           "10 0",
+		"other:drop remove":         "10 0",
+		"other:drop, other:remove":  "10 0",
+		"step:drop remove":          "10 0",
+		"leave:drop remove":         "10 0",
+		"step:earn remove read add": "0 12",
+	}
+	expect := func(cases map[string]string, kind string, play func(*testing.T, string, bool) string) {
+		for orders, want := range cases {
+			for _, reload := range []bool{false, true} {
+				if got := play(t, orders, reload); got != want {
+					t.Errorf("%s, %s, reload %v: pile and save have %s, want %s", kind, orders, reload, got, want)
+				}
+			}
+		}
+	}
+	expect(anywhere, "values", playBarrow[delver])
+	expect(anywhere, "pointers", playBarrow[*delver])
+	expect(byPointer, "pointers", playBarrow[*delver])
+}

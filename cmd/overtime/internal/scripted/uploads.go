@@ -22,7 +22,7 @@ const (
 	maxUploaded = 128 << 20
 
 	// Those that are already open then get beyond smallBody only with a reservation for their rest, and otherwise wait.
-	// Without reservations, all could be waiting for each other.
+	// Without reservations, all could be waiting for each other. None is refused, since its route may have had effects.
 	maxReserved = 128 << 20
 )
 
@@ -139,7 +139,7 @@ func (b *upload) Read(p []byte) (n int, err error) {
 	return n, b.err
 }
 
-// awaitRoom returns admin.ErrBusy if no other upload has made room for routeTimeout. The caller holds mu.
+// awaitRoom fails only if the request ends. The caller holds mu.
 func (b *upload) awaitRoom() error {
 	for b.size >= smallBody && b.reserved == 0 {
 		reserved, wait := b.all.room(b.most - b.size)
@@ -151,9 +151,6 @@ func (b *upload) awaitRoom() error {
 		case <-wait:
 		case <-b.ctx.Done():
 			return b.ctx.Err()
-		case <-time.After(routeTimeout):
-			b.all.refused.Add(1)
-			return admin.ErrBusy
 		}
 	}
 	return nil
@@ -165,9 +162,6 @@ func (b *upload) failure() error {
 	defer b.mu.Unlock()
 	if _, exceeded := errors.AsType[*http.MaxBytesError](b.err); exceeded {
 		return errTooLarge
-	}
-	if errors.Is(b.err, admin.ErrBusy) {
-		return b.err
 	}
 	if b.err != nil && b.err != io.EOF {
 		return fmt.Errorf("%w: its body is incomplete, or has arrived too slowly", admin.ErrInvalid)

@@ -70,7 +70,7 @@ func TestAdmittedUploadsWaitForEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCrowd(t)
 		for range c.bodies {
-			time.Sleep(routeTimeout / 100)
+			time.Sleep(2 * routeTimeout) // however long that takes, none is refused
 			if sent := c.bytes.Load(); sent > maxUploaded+maxReserved+int64(2*smallBody*len(c.bodies)) {
 				t.Errorf("open requests have sent %d MiB", sent>>20)
 			}
@@ -81,22 +81,6 @@ func TestAdmittedUploadsWaitForEachOther(t *testing.T) {
 			body.abort()
 		}
 		c.wantEmpty(t)
-	})
-}
-
-func TestUploadsDoNotWaitForEver(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCrowd(t)
-		time.Sleep(routeTimeout + time.Second)
-		busy := uint64(0)
-		for range c.bodies {
-			if errors.Is((<-c.done).failure(), admin.ErrBusy) {
-				busy++
-			}
-		}
-		if busy == 0 || busy != c.refused.Load() {
-			t.Errorf("%d uploads are refused, and %d counted", busy, c.refused.Load())
-		}
 	})
 }
 

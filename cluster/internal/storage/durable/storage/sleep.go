@@ -137,5 +137,7 @@ func Acted(rec *journal.Record) bool {
 	})
 }
 
-// isActivity is false for a delivery. A busy topic must not keep all that hear it awake, nor make them all write.
-func isActivity(e journal.Event) bool { return e.Kind != journal.EventDelivery && !e.Postpones() }
+// isActivity is false for the events of topics. A busy topic must not keep matches awake, nor make them write.
+func isActivity(e journal.Event) bool {
+	return e.Kind != journal.EventDelivery && e.Kind != journal.EventThrottle && !e.Postpones()
+}

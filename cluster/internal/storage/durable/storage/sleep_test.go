@@ -17,3 +17,9 @@ func TestADeliveryIsNoMove(t *testing.T) {
 		t.Error("a command beside a delivery does not count as a move")
 	}
 }
+
+func TestAThrottleIsNoMove(t *testing.T) {
+	if Acted(&journal.Record{Events: []journal.Event{{Kind: journal.EventThrottle, Player: 1}}}) {
+		t.Error("a throttle counts as a move")
+	}
+}

@@ -3,6 +3,7 @@ package netcode
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
@@ -156,7 +157,11 @@ func (s *Server) Create(cfg loop.Config) (*Match, error) {
 // Continue takes a match over where core stands: this node stood by for it, or it moved here. Players come with their resume tokens;
 // those who wait here for the match are let in at once. It is done also when the node is full or drains: the match would be lost otherwise.
 // Errors: ErrDraining after Shutdown, ErrExists, and those of loop.Continue.
+// A match that is Restored gets a new Key.
 func (s *Server) Continue(cfg loop.Config, core *loop.Core) (*Match, error) {
+	if cfg.Restored {
+		_, _ = rand.Read(cfg.Key[:]) // never fails
+	}
 	return s.host(&cfg, core.Header().Hz, core.Header().Seats, core)
 }
 

@@ -40,7 +40,7 @@ func (f *Failover) fewOthers() (nodes []string, few bool) {
 // firstStoring returns how a term begins. After a failover the disk begins with the next tick, because players wait.
 func (g *group) firstStoring(takeover bool) storing {
 	l := g.guard.List()
-	if !g.f.storesTicks() || l.Witness != "" || takeover && l.Standby == "" && !g.inherited {
+	if !g.f.storesTicks() || l.Witness != "" || takeover && l.Standby == "" {
 		return storing{}
 	}
 	others, few := g.f.fewOthers()

@@ -187,7 +187,11 @@ func (g *group) continueMatch(r guard.Record) error {
 	cfg.Restored = g.inherited
 	g.config = g.config.WithToken()
 	over.ResumeMode(g.mode)
-	err = g.own(&over, func(hooks host.Hooks) (*host.Match, error) {
+	from := &over
+	if cfg.Restored { // it may get a new key, so its standbys must begin with a snapshot
+		from = nil
+	}
+	err = g.own(from, func(hooks host.Hooks) (*host.Match, error) {
 		return g.f.host.Continue(cfg, core, g.config, hooks)
 	})
 	if err == nil && was != def.Version {

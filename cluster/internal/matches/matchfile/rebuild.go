@@ -185,7 +185,7 @@ func (f *File) Continue(cfg *loop.Config, games Games, log *slog.Logger) (*loop.
 		return nil, err
 	}
 	cfg.Game, _ = games.Loading(f.Header.Game, core.Header().Version, 0, vocab.MatchSpec{}) // as it is
-	cfg.Restored, cfg.Key = true, newKey()
+	cfg.Restored = true
 	if f.Status != Sleeping {
 		cfg.Phase = float64(1+rand.IntN(32)) / 32
 	}

@@ -80,7 +80,7 @@ func (r *Rewind) Over(present *File, m vocab.Match, run bool) (*File, []results.
 	}
 	head.Match, head.Name, head.Epoch = m.ID, cmp.Or(head.Name, m.Name, r.core.Header().Name), max(head.Epoch, m.Epoch)
 	head.Started = cmp.Or(head.Started, r.core.Header().Started)
-	head.Key = newKey()
+	_, _ = rand.Read(head.Key[:]) // never fails
 	emitted, err := r.core.Replace(head, state)
 	if err != nil {
 		emitted, _ = r.core.Replace(head, nil) // which does not fail
@@ -104,11 +104,6 @@ func (r *Rewind) Over(present *File, m vocab.Match, run bool) (*File, []results.
 		events = append(events, results.NewEvent(h.Match, h.Game, e))
 	}
 	return f, events, nil
-}
-
-func newKey() (key journal.Key) {
-	_, _ = rand.Read(key[:]) // never fails
-	return key
 }
 
 // AsNew is Over for a world that does not exist yet. It gets a format, and with store it collects saves and results.

@@ -81,6 +81,19 @@ func Scan(file []byte, magic string, visit func(k Kind, payload []byte) error) e
 	return nil
 }
 
+// HasBlock reports whether an intact block begins at any of some bytes.
+func HasBlock(b []byte) bool {
+	for ; len(b) >= HeadSize; b = b[1:] {
+		if !validHead(b) {
+			continue
+		}
+		if _, _, err := cut(b); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
 var errHead = errors.New("block header checksum mismatch")
 
 func validHead(b []byte) bool {

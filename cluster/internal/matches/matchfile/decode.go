@@ -78,6 +78,10 @@ func Intact(file []byte) []byte {
 	return file[:size]
 }
 
+// DamagedWithin reports whether intact blocks follow the part of a file that Decode reads. If none does, the file ends
+// in a write that a power cut has interrupted before it was synced.
+func DamagedWithin(file []byte) bool { return blockfile.HasBlock(file[len(Intact(file)):]) }
+
 func (f *File) read(k blockfile.Kind, b []byte) error {
 	switch {
 	case k == kindConfirmed:

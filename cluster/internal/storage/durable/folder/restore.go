@@ -201,7 +201,9 @@ func (s *Store) load(id string, image []byte, known vocab.Match) *matchfile.File
 		s.SetAside(id, image, fmt.Errorf("intact only up to tick %d: %w", f.LastTick(), f.Damage))
 	}
 	// The owner may still run on the folder of which this is a copy, and the rest of a damaged file may name more heirs.
-	if f.Followed() && (f.Anchor != s.cfg.Anchor || f.Damage != nil) && !s.cfg.Peers.Alone() {
+	// A torn last write hides none, since a node becomes an heir only when its name has been synced.
+	hidesHeirs := f.Followed() && f.Damage != nil && matchfile.DamagedWithin(image)
+	if (hidesHeirs || f.Followed() && f.Anchor != s.cfg.Anchor) && !s.cfg.Peers.Alone() {
 		f = &matchfile.File{Description: f.Description, Alive: f.Alive}
 		f.Status = matchfile.Marker
 	}

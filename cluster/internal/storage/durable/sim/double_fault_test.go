@@ -2,16 +2,20 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/base/blockfile"
 	"github.com/overtime-server/overtime/cluster/internal/matches/marks"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -163,6 +167,40 @@ func TestSimFileWaitsForTheFolderOfItsHeir(t *testing.T) {
 	})
 }
 
+// Damage before the last write may hide an heir, who may have continued the match.
+func TestSimTwoNodesOutlastATornLastWrite(t *testing.T) {
+	skipShort(t)
+	block := blockfile.Append(nil, blockfile.FirstOptional, []byte("the payload of a block"))
+	head := slices.Concat(block[:4], make([]byte, len(block)))
+	payload := slices.Concat(block[:len(block)-4], make([]byte, 4))
+	for name, c := range map[string]struct {
+		rest      []byte
+		continues bool
+	}{
+		"a torn head":    {head, true},
+		"a torn payload": {payload, true},
+		"damage within":  {slices.Concat(head, block), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			twoNodes(t, 1, func(w *simtest.DiskWorld) {
+				m := w.Matches[0]
+				data := w.Crash(pairOf(w, m))
+				path := simtest.MatchFile(data[0], m.ID)
+				file, err := os.ReadFile(path)
+				if err := errors.Join(err, os.WriteFile(path, append(file, c.rest...), 0o600)); err != nil {
+					w.T.Fatal(err)
+				}
+				bootInAnyOrder(w, data)
+				if c.continues {
+					wantAllToPlay(w)
+				} else if w.Eventually(time.Minute, func() bool { return len(w.Hosts(m)) > 0 }) {
+					w.Fail("the match continues")
+				}
+			})
+		})
+	}
+}
+
 // statesOnDisk counts the matches whose owners have more than a marker of them.
 func statesOnDisk(w *simtest.DiskWorld) (count int) {
 	for _, m := range w.Matches {
@@ -285,4 +323,35 @@ func TestSimLobbyOfTwoNodesOutlastsTwoRestarts(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The marks may be those of a snapshot, so players may know the numbers that would follow.
+func TestSimWorldTakenOverByMarksGetsANewKey(t *testing.T) {
+	skipShort(t)
+	simtest.Seeds(t, 1, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, false)
+		w.BootCluster("", "")
+		m := &simtest.Match{ID: w.Found("town", 100)}
+		w.Stay("ada", "realm", "town")
+		time.Sleep(5 * time.Second)
+		owner, standby := pairOf(w.DiskWorld, m)
+		keyOn := func(n *simtest.Node) journal.Key {
+			if !w.Eventually(10*time.Second, func() bool { return n.Host.Get(m.ID) != nil }) {
+				w.T.Fatalf("%s does not have the world%s", n.Name, w.Dump(m))
+			}
+			return n.Host.Get(m.ID).Header().Key
+		}
+		first := keyOn(owner)
+		successor := w.Boot(w.Crash(owner)[0])
+		second := keyOn(standby)
+		if second == first {
+			w.Fail("the world keeps its key")
+		}
+		time.Sleep(10 * time.Second)
+		w.ShutDown(0, standby)
+		if keyOn(successor) != second {
+			w.Fail("the next standby has not got the new key")
+		}
+		w.WantWorld("town", m.ID, 100)
+	})
 }

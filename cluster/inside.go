@@ -14,7 +14,7 @@ func init() {
 			Identities: n.identities, Keys: n.keys, Limiter: n.limiter, Lobby: n.lobby, Locator: n.locator,
 			Operator: operator{n, n.host}, Outbox: n.outbox, Peers: n.peers, PlayerListener: n.player,
 			Players: n.players, Progress: n.progress, Results: n.results, Router: n.router, Scheduler: n.scheduler,
-			Stats: n.stats, Worlds: n.worlds, Unready: n.unready,
+			Stats: n.stats, Worlds: n.worlds, Unready: n.unready, AwaitFormat: n.upgrade.Await,
 			Close: func() {
 				n.closeAll()
 				n.servers.Wait()

@@ -126,6 +126,11 @@ func (f *Failover) Host(ctx context.Context, o Order) error {
 	if err != nil {
 		return err
 	}
+	if f.cfg.AwaitFormat != nil {
+		if err := f.cfg.AwaitFormat(ctx); err != nil {
+			return err
+		}
+	}
 	defer f.host.AwaitStored(o.Match) // outside Use, which a drain waits for
 	return f.scheduler.Use(o.Match, func() error {
 		if made, ok := f.host.Made(o.Match); ok {
@@ -238,7 +243,7 @@ func (f *Failover) launch(match string, since uint32, config host.Origin, start 
 	return h, nil
 }
 
-// own starts the match with this group as its replica. from is nil unless the match is taken over from another node.
+// own starts the match with this group as its replica. from is nil unless it goes on exactly as on another node.
 func (g *group) own(from *replica.Handover, start starter) error {
 	out := &journalSink{group: g, ready: make(chan struct{}), first: g.firstStoring(from != nil)}
 	ready := sync.OnceFunc(func() { out.begin(g.source) })

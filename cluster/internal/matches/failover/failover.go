@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"context"
 	"hash/fnv"
 	"log/slog"
 	"sync"
@@ -32,6 +33,8 @@ type Config struct {
 	Memory    *memory.Budget // may be nil
 	Marks     *marks.Store   // nil without a data folder
 	Log       *slog.Logger
+
+	AwaitFormat func(context.Context) error // until Scheduler.Format is the cluster's; may be nil
 
 	Volatile bool   // neither a data folder nor a store keeps a match that this node gives up
 	Frozen   func() // blocks while a simulation has the process stopped; may be nil

@@ -99,6 +99,7 @@ type facts struct {
 	common    journal.Format // the newest that this node and all its peers know
 	requested journal.Format // by --confirm-format, or 0
 	surveyed  bool           // the node has had the chance to meet the others, and none writes an old format
+	waited    bool           // it has had a first such chance, which is enough to begin but not to confirm
 
 	database bool           // the node has one
 	schema   journal.Format // the format that came with its schema; 0 while that is not known
@@ -114,7 +115,7 @@ func (f facts) mayConfirm(format journal.Format) bool {
 // a confirmation and the migration beyond the previous release take a request: a database may have a schema just
 // because it is new.
 func (s state) next(f facts) (next state, migrate journal.Format) {
-	if f.schema != 0 || !f.database && f.surveyed {
+	if f.schema != 0 || !f.database && (f.surveyed || f.waited) {
 		s = s.raise(begunWith(min(cmp.Or(f.schema, f.common), cmp.Or(f.requested, f.common))))
 	}
 	s = s.meet(f.common)

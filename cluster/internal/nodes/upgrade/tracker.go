@@ -28,6 +28,10 @@ const (
 	// cannot otherwise tell a restart from the beginning.
 	surveyTime = peers.SettleAfter
 
+	// beginTime is the part of surveyTime for which matches wait on a node without a database. Other nodes look for a
+	// lost seed every 2 s, and a request for a match may take 8 s. Older nodes that come later lower the format.
+	beginTime = 6 * time.Second
+
 	// quietTime is for how long a node of an older release counts as running after it has tried to join.
 	quietTime = time.Minute
 )
@@ -62,12 +66,15 @@ type Tracker struct {
 	db   Database      // static after Start; may be nil
 	wake chan struct{} // room for one
 
+	usable     chan struct{} // closed when Await need not wait
+	makeUsable func()        // closes it once
+
 	// These belong to the goroutine that calls look.
 	stored   *state           // in the data folder
 	told     map[string]state // what each peer has answered
 	joined   time.Time
 	oldFiles bool           // the data folder is still that of an old format
-	met      bool           // hasSurveyed has been true
+	met      bool           // hasSurveyed has been true for surveyTime
 	migrated time.Time      // the last attempt
 	agreed   time.Time      // when the format last matched the schema
 	logged   journal.Format // as in use
@@ -88,6 +95,8 @@ func Open(cfg Config) *Tracker {
 		cfg.Requested = max(cfg.Requested, journal.Previous) // the flag of an earlier upgrade may have stayed
 	}
 	t := &Tracker{cfg: cfg, wake: make(chan struct{}, 1), told: map[string]state{}, state: undecided}
+	t.usable = make(chan struct{})
+	t.makeUsable = sync.OnceFunc(func() { close(t.usable) })
 	if cfg.Data != "" {
 		s, stored, err := readFolder(cfg.Data)
 		if err != nil {
@@ -112,6 +121,9 @@ func (t *Tracker) Start(db Database) {
 	t.db, t.agreed = db, time.Now()
 	ctx := t.cfg.Peers.Life()
 	t.look(ctx)
+	if db != nil { // it has told the format, or else is down, which must not stop the games
+		t.makeUsable()
+	}
 	t.cfg.Peers.Go(func() {
 		for {
 			pause := lookEvery
@@ -170,6 +182,22 @@ func (t *Tracker) Format() journal.Format { return min(t.current().writes(), t.c
 
 // Known reports whether the node has learned its cluster's format, which takes a moment after its start.
 func (t *Tracker) Known() bool { return t.current().Stage != unknown }
+
+// Await comes before anything is created that keeps the rules of Format. On a node without a database or earlier data
+// it waits until the format is Known. The error is a peers.Unavailable, if ctx ends first.
+func (t *Tracker) Await(ctx context.Context) error {
+	select {
+	case <-t.usable:
+		return nil
+	default: // whether or not ctx has ended
+	}
+	select {
+	case <-t.usable:
+		return nil
+	case <-ctx.Done():
+		return peers.Unavailable("the node is still joining its cluster")
+	}
+}
 
 // Admit returns an error for a node of a release before the previous one, and for one that cannot read what this one
 // has been confirmed to write. Either refuses this node in turn, for its wire version.
@@ -239,6 +267,9 @@ func (t *Tracker) raise(to state) {
 	if to.compare(t.state) > 0 {
 		t.state = to
 		t.notify()
+	}
+	if t.state.Stage != unknown {
+		t.makeUsable()
 	}
 }
 
@@ -312,7 +343,7 @@ func (t *Tracker) exchange(ctx context.Context) {
 
 // survey returns facts.surveyed. Old data also stays as it is while a node that may use it is still running.
 func (t *Tracker) survey(schema journal.Format) bool {
-	t.met = t.met || t.hasSurveyed()
+	t.met = t.met || t.hasSurveyed(surveyTime)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.member = t.met && t.heard
@@ -320,7 +351,8 @@ func (t *Tracker) survey(schema journal.Format) bool {
 	return t.met && (!t.oldFiles && !t.oldSchema || time.Since(t.older) >= quietTime)
 }
 
-func (t *Tracker) hasSurveyed() bool {
+// hasSurveyed reports whether the node has met the others, or has waited to be found for some time.
+func (t *Tracker) hasSurveyed(patience time.Duration) bool {
 	p := t.cfg.Peers
 	if known := p.Alone() || t.cfg.Development; known || !p.Joined() {
 		return known
@@ -329,7 +361,7 @@ func (t *Tracker) hasSurveyed() bool {
 		t.joined = time.Now()
 	}
 	others := len(p.Others())
-	if time.Since(t.joined) >= surveyTime {
+	if time.Since(t.joined) >= patience {
 		return others == 0 || len(t.told) > 0
 	}
 	return others > 0 && len(t.told) == others && !p.Newcomer()
@@ -342,7 +374,7 @@ func (t *Tracker) facts() facts {
 		f.schema = t.db.Format()
 		f.recorded = t.db.Confirmed()
 	}
-	f.surveyed = t.survey(f.schema)
+	f.surveyed, f.waited = t.survey(f.schema), t.hasSurveyed(beginTime)
 	return f
 }
 

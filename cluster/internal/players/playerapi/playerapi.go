@@ -63,6 +63,8 @@ type Config struct {
 	Unready  func() error              // why players may not be sent here; nil: they may
 	Types    func(def game.Def) []byte // TypeScript types of a game's rows
 
+	AwaitFormat func(context.Context) error // until the node knows by which rules players sign in
+
 	Settings func() *Settings                          // the current ones
 	OnAuth   func(ctx context.Context, v *Visit) error // may be nil
 	Progress *progress.Service                         // nil: the node has no store

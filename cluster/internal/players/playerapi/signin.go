@@ -53,6 +53,9 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	if in.Token = strings.TrimSpace(in.Token); in.Token == "" {
 		return out, httpapi.Invalid("token is missing")
 	}
+	if err = a.cfg.AwaitFormat(r.Context()); err != nil {
+		return out, err
+	}
 	var who signin.Account
 	check := func() (err error) {
 		who, err = verify(r.Context(), in.Token, in.Nonce)

@@ -118,7 +118,7 @@ func (w *World) Fail(format string, args ...any) {
 	}
 }
 
-// Grow starts a number of nodes and waits until they know each other.
+// Grow starts a number of nodes and waits until they know each other, or until a lone one can create matches.
 func (w *World) Grow(count int) {
 	w.T.Helper()
 	for range count {
@@ -127,6 +127,20 @@ func (w *World) Grow(count int) {
 	if !w.Eventually(10*time.Second, func() bool { return w.Agree() == nil }) {
 		w.T.Fatal(w.Agree())
 	}
+	if alive := w.Alive(); len(alive) == 1 {
+		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		defer cancel()
+		if err := alive[0].AwaitFormat(ctx); err != nil {
+			w.T.Fatal(err)
+		}
+	}
+}
+
+// First starts the first node of a cluster, and waits until it can create matches.
+func (w *World) First() *Node {
+	w.T.Helper()
+	w.Grow(1)
+	return w.Alive()[0]
 }
 
 // Agree says which node does not know all others.

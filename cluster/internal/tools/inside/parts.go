@@ -3,6 +3,8 @@
 package inside
 
 import (
+	"context"
+
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/listener"
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
@@ -64,6 +66,8 @@ type Parts struct {
 
 	// Unready returns why the node is not ready, or nil.
 	Unready func() error
+	// AwaitFormat waits until the node can create matches.
+	AwaitFormat func(context.Context) error
 	// Close closes the node's listeners and files without a graceful shutdown, and waits for its goroutines.
 	Close func()
 }

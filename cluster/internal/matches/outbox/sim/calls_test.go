@@ -251,7 +251,7 @@ func TestSimBrokenServices(t *testing.T) {
 	}
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.Games, c.Services = []game.Def{rules.Game()}, services }
-		n := w.Add()
+		n := w.First()
 		invoke := func(m *simtest.Match, c calls) map[string]int {
 			outcomes, err := cluster.Invoke(context.Background(), n.Node, m.ID, start, c)
 			if err != nil {
@@ -353,7 +353,7 @@ func callOnce(w *simtest.World,
 		},
 	}.Game()
 	w.Change = func(c *cluster.Config) { c.Games, c.Services = []game.Def{def}, []cluster.Service{cluster.Serve(s, f)} }
-	n := w.Add()
+	n := w.First()
 	m := w.Create(n, 0)
 	if _, err := cluster.Invoke(context.Background(), n.Node, m.ID, start, finish); err != nil {
 		w.T.Fatal(err)

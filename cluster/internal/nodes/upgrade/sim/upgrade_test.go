@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
@@ -238,5 +239,62 @@ func TestSimOldStoreWaitsForOlderNodes(t *testing.T) {
 		if schema := seed.Progress.DB.Store.Schema(); schema != store.PreviousSchema || seed.Unready() != nil {
 			w.Fail("alone, the schema is %d, and the node is not ready: %v", schema, seed.Unready())
 		}
+	})
+}
+
+// A match keeps its format until it moves, so a node that cannot know the cluster's yet must not guess.
+func TestSimFirstMatchHasTheFormatOfItsCluster(t *testing.T) {
+	for name, c := range map[string]struct {
+		others int
+		old    bool
+		want   journal.Format
+		within time.Duration
+	}{
+		"a lone seed":          {0, false, journal.Latest(), 7 * time.Second},
+		"a new cluster":        {2, false, journal.Latest(), 4 * time.Second},
+		"found by an old node": {1, true, journal.Previous, 4 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simtest.Run(t, 1, func(sim *simtest.World) {
+				w := &rig{RealmWorld: sim.OpenRealm(false, false)}
+				w.Adjust = w.configure
+				seed, began := w.Boot(""), time.Now()
+				time.Sleep(100 * time.Millisecond)
+				if err := seed.Unready(); err != nil {
+					w.Fail("the seed is not ready: %v", err)
+				}
+				created := make(chan error)
+				go func() {
+					spec := vocab.MatchSpec{Game: seed.Config.Games[0].Name}
+					_, err := seed.Operator.CreateMatch(w.T.Context(), spec, "")
+					created <- err
+				}()
+				time.Sleep(2 * time.Second)
+				w.old = c.old
+				if c.old {
+					w.Format = journal.Previous
+				}
+				w.Grow(c.others)
+				if err := <-created; err != nil || time.Since(began) > c.within {
+					w.T.Fatalf("after %v: %v", time.Since(began), err)
+				}
+				if got := seed.Host.All()[0].Header().Format; got != c.want {
+					w.Fail("the match has format %d, want %d", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+// A seed that has begun by itself has confirmed nothing.
+func TestSimSeedThatIsFoundLateFollowsItsCluster(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w := &rig{RealmWorld: sim.OpenRealm(false, false)}
+		w.Adjust = w.configure
+		w.Boot("")
+		w.want(7*time.Second, journal.Latest(), "alone")
+		w.old = true
+		w.Grow(1)
+		w.want(20*time.Second, journal.Previous, "beside an old node")
 	})
 }

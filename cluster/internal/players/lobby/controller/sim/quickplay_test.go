@@ -100,7 +100,7 @@ func TestSimQuickplayAvoidsAMatchThatKickedThePlayer(t *testing.T) {
 func TestSimReservedSeatKeepsItsMatchAlive(t *testing.T) {
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.EmptyAfter = 0 }
-		n := w.Add()
+		n := w.First()
 		match := w.Seat(n, "ann")
 		ann := w.TakeSeat(n, match, "ann")
 		if w.Seat(n, "bob") != match {

@@ -76,7 +76,7 @@ func TestSimRulesFromTheFirstTicketAndFromAnyNode(t *testing.T) {
 // A player whose first ticket was just assigned gets no second match through another queue.
 func TestSimOneMatchForAPlayerInTwoQueues(t *testing.T) {
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-		n := w.Add()
+		n := w.First()
 		for i, queue := range []string{"a", "b"} {
 			x, _ := post(w, n, `{"queue":"`+queue+`","size":1,"players":[{"id":"p1"}]}`, queue, "3s")
 			if (x.State == "assigned") != (i == 0) {
@@ -89,7 +89,7 @@ func TestSimOneMatchForAPlayerInTwoQueues(t *testing.T) {
 // A ticket's key behaves like a match's while its match runs, however long that is, and is free afterwards.
 func TestSimTicketKeys(t *testing.T) {
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
-		n, body := w.Add(), `{"queue":"q","size":1,"players":[{"id":"p1","skill":1000}]}`
+		n, body := w.First(), `{"queue":"q","size":1,"players":[{"id":"p1","skill":1000}]}`
 		first, _ := post(w, n, body, "key", "3s")
 		if first.Assignment == nil {
 			t.Fatalf("%+v", first)
@@ -116,7 +116,7 @@ func TestSimTicketsCarryNamesClaimsAndSettings(t *testing.T) {
 	queues := writeQueues(t, `{"queues":{"q":{"size":1, "settings": { "mode": [1, "a"] }, "tick_hz":20, "labels":{"k":"v"}}}}`)
 	simtest.Run(t, *simtest.FirstSeed, func(w *simtest.World) {
 		w.Change = func(c *cluster.Config) { c.Queues = queues }
-		n := w.Add()
+		n := w.First()
 		x, code := post(w, n, `{"queue":"q","players":[{"id":"p","name":"Zoë","claims":{"vip": true},"latency_ms":{"eu":31.4}}]}`, "", "3s")
 		if x.Assignment == nil {
 			t.Fatalf("%d %+v", code, x)

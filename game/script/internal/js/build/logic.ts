@@ -4,6 +4,7 @@ import { type BuildOptions, type Plugin, transform } from 'esbuild';
 import { isVendored } from '../runtime/vendored.ts';
 import { keepClosuresYoung } from './closures.ts';
 import { Edit } from './edit.ts';
+import { keepFieldsApart } from './fields.ts';
 import { configure, type Output } from './output.ts';
 import { checkRefusals } from './refusals.ts';
 import { isCallOf, isName, keyOf, targetsOf, variablesOf } from './syntax.ts';
@@ -48,6 +49,7 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
   const [now] = out.find((n) => n.type === 'MemberExpression' && isName(n.object, 'Date') && keyOf(n) === 'now');
 
   const edit = new Edit(out);
+  keepFieldsApart(out, edit);
   guardAssignments(out, edit, own);
   keepClosuresYoung(edit, out.closures);
   if (now) edit.prepend(`overtimeHost.readsDate?.(${JSON.stringify(out.at(now))}); `);

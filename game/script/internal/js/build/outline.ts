@@ -7,7 +7,7 @@ import { isName, keyOf, stringOf, targetsOf, walk } from './syntax.ts';
 const contains = (outer: AnyNode, inner: AnyNode): boolean => outer.start <= inner.start && inner.end <= outer.end;
 
 /** Returns a function that follows a variable to its value, if nothing assigns to it or to a member of it. */
-function constantsOf(out: Output): (node: AnyNode | undefined) => AnyNode | undefined {
+export function constantsOf(out: Output): (node: AnyNode | undefined) => AnyNode | undefined {
   const declarators = out.find((node) => node.type === 'VariableDeclarator');
   const written = out.find().flatMap(targetsOf).map((node) => (node.type === 'MemberExpression' ? node.object : node));
   const blockOf = (d: VariableDeclarator): AnyNode => out.own.get(out.own.get(d)!) ?? out.tree;

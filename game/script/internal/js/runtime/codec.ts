@@ -155,11 +155,16 @@ class Compiler {
     return `if (!(${fits})) misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
   }
 
-  /** Returns a statement after which the variable `v` fits a scalar. */
+  /** Returns a statement after which the variable `v` fits a scalar. It is short, since V8 inlines only short code. */
   private fit(shape: Shape, scalar: Scalar, v: string, name: string): string {
     if (shape.kind === 'bool') return this.check(shape, scalar.fits(v), v, name);
-    return `if (!(${scalar.fits(v)})) ${v} = convert(hooks, ${v}, ${quote(shape.kind)}, ${name}) ??
-      misfit(${name}, ${v}, ${quote(titleOf(shape))});`;
+    return `if (!(${scalar.fits(v)})) ${v} = converted${this.indexOf(shape)}(${v}, ${name});`;
+  }
+
+  /** Returns the function that `fit` calls for a type of number. */
+  converter(shape: Shape): string {
+    return `function converted${this.indexOf(shape)}(v, name) {
+      return convert(hooks, v, ${quote(shape.kind)}, name) ?? misfit(name, v, ${quote(titleOf(shape))}); }`;
   }
 
   /** Returns an expression for Codec.inRange of `v`. */
@@ -248,13 +253,31 @@ class Compiler {
 
   private list(shape: Shape, elem: Shape): Bodies {
     const fits = shape.length ? `Array.isArray(v) && v.length === ${shape.length}` : 'Array.isArray(v)';
+    const scalar = scalars[elem.kind];
+    const [read, write] = scalar ? this.scalarElements(elem, scalar) : this.elements(elem);
     return [
-      `const n = ${shape.length ?? 'r.uint32()'}, list = [];
-      for (let i = 0; i < n; i++) list.push(${this.read(elem)});
-      return list;`,
-      `${this.check(shape, fits)} const n = v.length, element = 'an element of ' + name;
-      ${shape.length ? '' : 'w.uint32(n);'}
-      for (let i = 0; i < n; i++) ${this.write(elem, 'v[i]', 'element')}`,
+      `const n = ${shape.length ?? 'r.uint32()'}, list = []; ${read} return list;`,
+      `${this.check(shape, fits)} const n = v.length; ${shape.length ? '' : 'w.uint32(n);'} ${write}`,
+    ];
+  }
+
+  /** Returns statements that read `n` elements into `list`, and that write those of `v`. */
+  private elements(elem: Shape): Bodies {
+    return [
+      `for (let i = 0; i < n; i++) list.push(${this.read(elem)});`,
+      `const element = 'an element of ' + name; for (let i = 0; i < n; i++) ${this.write(elem, 'v[i]', 'element')}`,
+    ];
+  }
+
+  /** Likewise, with one step of the reader or the writer for all. */
+  private scalarElements(elem: Shape, scalar: Scalar): Bodies {
+    const at = `at + i * ${scalar.size}`;
+    return [
+      `const view = r.view, at = r.at; r.at += n * ${scalar.size};
+      for (let i = 0; i < n; i++) list.push(${scalar.read(at)});`,
+      `const at = w.reserve(n * ${scalar.size}), view = w.view;
+      for (let i = 0; i < n; i++) {
+        let x = v[i]; ${this.fit(elem, scalar, 'x', "'an element of ' + name")} ${scalar.write(at, 'x')} }`,
     ];
   }
 
@@ -414,7 +437,8 @@ export function compile(
     const [read, write] = shape ? compiler.bodies(shape) : ['', ''];
     return `function read${i}(r) { ${read} }
       function write${i}(w, v, name) { ${shape && shape === save ? `unclamped(hooks, () => { ${write} });` : write} }
-      function inRange${i}(v) { ${shape ? compiler.rangeCheck(shape) : ''} }`;
+      function inRange${i}(v) { ${shape ? compiler.rangeCheck(shape) : ''} }
+      ${shape && scalars[shape.kind] ? compiler.converter(shape) : ''}`;
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];

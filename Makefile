@@ -17,6 +17,9 @@ BROWSER  ?= chromium
 RULES    := ./game/arena ./game/tag
 GODIRS   := cmd game netcode schema cluster bots
 
+# As in the installation that the manual shows, and in all that overtime packs: with cgo, they would share little.
+export CGO_ENABLED ?= 0
+
 # Property tests give the same result for the same code. With 0, they pick a random seed.
 export RAPID_SEED ?= 1
 
@@ -81,7 +84,7 @@ script-module:
 npm:
 	$(if $(GAME),,rm -rf bin/npm)
 	go run ./cmd/overtime/internal/npm/pack -version "$(VERSION)" -platforms "$(PLATFORMS)" \
-		$(if $(GAME),-copies "$(GAME)/third_party")
+		$(if $(GAME),-game "$(GAME)")
 
 ## Bundle the web client, the admin console and the parser of JavaScript from their sources (needs Node.js)
 bundle: $(SCRIPT_TOOLS)
@@ -128,11 +131,10 @@ CI_STEPS   := test lint api check-generated check-bundle test-tools test-sim tes
 FULL_STEPS := check-tools browser journey engines new test-npm acme helm site determinism cross fuzz race race-sim \
 	test-repeat test-crashes newest vuln
 
-# All other targets have Go's default flags, and so share the build cache with go install, go test and overtime dev.
+# All other targets have no flags for the compiler, and so share the build cache with go install and overtime dev.
 # These compile Overtime in many temporary folders, which -trimpath lets share it. Without debug information, Go
 # compiles an eighth faster.
 ci ci-full: export GOFLAGS := $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-ci ci-full: export CGO_ENABLED ?= 0
 
 ## Run the checks that every change must pass, or only some: STEPS="lint api"
 ci:

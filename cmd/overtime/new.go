@@ -104,7 +104,7 @@ func newScript(c *server.Call, goTool project.Go, from string, g *starter.Game, 
 		}
 		defer cleanup()
 		goTool.Dir, goTool.Progress = g.Source, lineWriter(c)
-		packer = &npm.Packer{Go: goTool, Version: g.Version, Platforms: starter.CopiedPlatforms(), Copies: true}
+		packer = &npm.Packer{Go: goTool, Version: g.Version, Platforms: starter.CopiedPlatforms(), Game: g.Dir}
 		g.Version = ""
 	}
 	if beforeNpm.MatchString(g.Version) || packer != nil && g.SourceIsTooOld() {
@@ -114,7 +114,7 @@ func newScript(c *server.Call, goTool project.Go, from string, g *starter.Game, 
 	err := g.Write()
 	if err == nil && packer != nil {
 		fmt.Fprintf(c.Stderr, "packing Overtime into %s, so that the game needs no Go; the first time, this takes "+
-			"minutes\n", starter.TarballDir)
+			"a minute or more\n", starter.TarballDir)
 		err = packer.Pack(c.Context, filepath.Join(g.Dir, starter.TarballDir))
 	}
 	if err != nil {

@@ -255,10 +255,13 @@ test('a game from a clone has its own packages, with which the steps of its Dock
 
   const dockerfile = readFileSync(path.join(game, 'Dockerfile'), 'utf8');
   await run(game, /^RUN (npm .*)$/m.exec(dockerfile)![1]!);
+  write(game, { 'local-game.ts': "export { default } from './game.ts';" });
+  await assert.rejects(run(game, 'npx overtime zip'), /overtime-local\.wasm is missing[^]*make npm GAME=/);
   rmSync(path.join(game, 'node_modules', PROGRAM), { recursive: true });
   await assert.rejects(run(game, 'npx overtime version'), /make npm GAME=/);
   await promisify(execFile)('make', ['npm', `GAME=${game}`, 'VERSION=v9.9.9'], { cwd: repo('.') });
   assert.match(await run(game, 'npm install ./third_party/overtime*.tgz && npx overtime version'), / v9\.9\.9 /);
+  await run(game, 'npx overtime zip');
   rmSync(path.join(game, 'node_modules'), { recursive: true });
   assert.equal(await serve(t, path.join(game, 'dist'), './overtime serve .', play), 0);
 });

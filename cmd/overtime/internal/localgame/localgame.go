@@ -1,5 +1,5 @@
 // Package localgame makes the files with which a page runs a game without a server. They make the game's logic public,
-// so a game has to ask for them: with a func LocalGame in Go, or with the module ScriptEntry in TypeScript.
+// so a game has to ask for them: with a func LocalGame in Go, or with project.LocalScriptEntry in TypeScript.
 package localgame
 
 import (
@@ -23,11 +23,8 @@ import (
 // Dir is the folder of a web client in which the files belong.
 const Dir = "overtime-local"
 
-// ScriptEntry is the module of a game in TypeScript whose default export is its local game.
-const ScriptEntry = "local-game.ts"
-
 // HowToAsk is advice for a game that has no local game.
-const HowToAsk = "a game in Go needs a func LocalGame() game.Def, and one in TypeScript a " + ScriptEntry
+const HowToAsk = "a game in Go needs a func LocalGame() game.Def, and one in TypeScript a " + project.LocalScriptEntry
 
 // worker is netcode/web/src/local/worker.ts, as make bundle writes it.
 //
@@ -77,7 +74,7 @@ func (b Builder) Build(ctx context.Context, packages []project.Package) (map[str
 }
 
 func (b Builder) compileScript(ctx context.Context) (*parts, error) {
-	entry := filepath.Join(b.Project.Root, ScriptEntry)
+	entry := filepath.Join(b.Project.Root, project.LocalScriptEntry)
 	if _, err := os.Stat(entry); err != nil {
 		return nil, nil
 	}

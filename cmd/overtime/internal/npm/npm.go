@@ -27,15 +27,18 @@ const (
 // SourceDir is the folder of Overtime's source that has the packages' own files.
 const SourceDir = "cmd/overtime/internal/npm/packages"
 
+// CopiesDir is the folder of a game that holds its own copies of the packages.
+const CopiesDir = "third_party"
+
 // A Packer writes the packages.
 type Packer struct {
 	Go        project.Go // its Dir is the source of Overtime; its Progress also hears what is being compiled
 	Version   string     // such as v1.2.3; by default what git describe says
 	Platforms []Platform
 
-	// Copies makes packages for a game that lists them all by their files. They refer to nothing of Overtime in a
-	// registry, and Create is left out.
-	Copies bool
+	// Game, if not "", is the folder of a game that lists all packages by their files. They refer to nothing of
+	// Overtime in a registry. Create is left out, and so is the module for local matches unless the game has those.
+	Game string
 }
 
 // Pack compiles the programs, and writes each package to its Tarball in the folder out.
@@ -49,7 +52,7 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 		p.Version = "v0.0.0-0-g" + cmp.Or(commit.FindString(p.Version), "0")
 	}
 	packages := map[string]func(context.Context) (files, error){Main: p.main, Client: p.client}
-	if !p.Copies {
+	if p.Game == "" {
 		packages[Create] = p.create
 	}
 	for _, platform := range p.Platforms {
@@ -84,9 +87,10 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 	return nil
 }
 
-// Update replaces a game's copies in a folder. It adds the platforms that are there to Platforms, since all programs
-// must have the same version.
-func (p Packer) Update(ctx context.Context, dir string) error {
+// Update replaces the copies of Game. It adds the platforms that are there to Platforms, since all programs must have
+// the same version.
+func (p Packer) Update(ctx context.Context) error {
+	dir := filepath.Join(p.Game, CopiesDir)
 	if _, err := os.Stat(filepath.Join(dir, Tarball(Main))); err != nil {
 		return fmt.Errorf("the game has no copies of the packages: %w", err)
 	}
@@ -96,7 +100,6 @@ func (p Packer) Update(ctx context.Context, dir string) error {
 			p.Platforms = append(slices.Clip(p.Platforms), platform)
 		}
 	}
-	p.Copies = true
 	return p.Pack(ctx, dir)
 }
 
@@ -128,13 +131,9 @@ func (p Packer) main(ctx context.Context) (files, error) {
 	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
 	if err == nil {
-		f["overtime-local.wasm"], err = p.compile(ctx, "the module for local matches", Platform{"js", "wasm"},
-			"-trimpath", "-ldflags=-s -w", "./cmd/overtime/internal/localhost")
+		err = p.addLocalModule(ctx, f)
 	}
-	if err == nil {
-		f["overtime-local-exec.js"], err = p.Go.WasmSupport(ctx)
-	}
-	if err != nil || p.Copies {
+	if err != nil || p.Game != "" {
 		return f, err
 	}
 	programs := map[string]string{}
@@ -142,6 +141,19 @@ func (p Packer) main(ctx context.Context) (files, error) {
 		programs[platform.Package()] = p.Version[1:]
 	}
 	return f, f.set(map[string]any{"optionalDependencies": programs})
+}
+
+// addLocalModule spares a game without local matches the compilation of a node for another platform.
+func (p Packer) addLocalModule(ctx context.Context, f files) (err error) {
+	if _, err := os.Stat(filepath.Join(p.Game, project.LocalScriptEntry)); p.Game != "" && err != nil {
+		return nil
+	}
+	f["overtime-local.wasm"], err = p.compile(ctx, "the module for local matches", Platform{"js", "wasm"},
+		"-trimpath", "-ldflags=-s -w", "./cmd/overtime/internal/localhost")
+	if err == nil {
+		f["overtime-local-exec.js"], err = p.Go.WasmSupport(ctx)
+	}
+	return err
 }
 
 func (p Packer) client(context.Context) (files, error) {
@@ -162,7 +174,8 @@ func (p Packer) create(context.Context) (files, error) {
 	return f, f.set(map[string]any{"dependencies": map[string]string{Main: p.Version[1:]}})
 }
 
-// program leaves -trimpath to GOFLAGS, since a build with it shares nothing with the cache of one without.
+// program has the compiler's flags of the installation that the manual shows, so after that it is only linked. That has
+// no -trimpath, with which the command would not find its clone, nor share packages with the builds of games in Go.
 func (p Packer) program(ctx context.Context, platform Platform) (files, error) {
 	program, err := p.compile(ctx, "the overtime command for "+platform.String(), platform,
 		"-ldflags=-s -w -X main.built="+p.Version, "./cmd/overtime")
@@ -189,11 +202,15 @@ func (p Packer) compile(ctx context.Context, what string, platform Platform, arg
 		p.Go.Progress("compiling %s", what)
 	}
 	out := filepath.Join(tmp, "out")
-	goTool := p.Go.With("GOOS="+platform.OS, "GOARCH="+platform.Arch, "CGO_ENABLED=0", "GOWORK=off")
-	if _, err := goTool.Run(ctx, append([]string{"build", "-buildvcs=false", "-o", out}, args...)...); err != nil {
+	args = append([]string{"build", "-buildvcs=false", "-o", out}, args...)
+	if _, err := p.goFor(platform).Run(ctx, args...); err != nil {
 		return nil, err
 	}
 	return os.ReadFile(out)
+}
+
+func (p Packer) goFor(platform Platform) project.Go {
+	return p.Go.With("GOOS="+platform.OS, "GOARCH="+platform.Arch, "CGO_ENABLED=0", "GOWORK=off")
 }
 
 // read returns the files in a folder of the source that match patterns, each of which must match one.

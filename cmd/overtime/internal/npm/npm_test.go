@@ -3,10 +3,13 @@ package npm
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 )
 
 func TestParsePlatforms(t *testing.T) {
@@ -38,5 +41,43 @@ func TestPlatformsAreThoseOfARelease(t *testing.T) {
 	}
 	if !slices.Equal(released, Platforms) {
 		t.Errorf("a release has %v, and npm %v", released, Platforms)
+	}
+}
+
+// The source is an empty folder, so each compilation fails.
+func TestOnlyAGameWithLocalMatchesGetsTheirModule(t *testing.T) {
+	plain, local := t.TempDir(), t.TempDir()
+	if err := os.WriteFile(filepath.Join(local, project.LocalScriptEntry), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for game, want := range map[string]bool{plain: false, local: true, "": true} {
+		p := Packer{Go: project.Go{Dir: t.TempDir()}, Game: game}
+		if err := p.addLocalModule(t.Context(), files{}); (err != nil) != want {
+			t.Errorf("%q: %v; want a compilation: %v", game, err, want)
+		}
+	}
+}
+
+// Go's cache has a package under its build ID, which changes with each flag that matters.
+func TestDocumentedInstallationCompilesThePackedProgram(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a part of the standard library: make test-long")
+	}
+	machine := project.Go{Dir: "../../../.."}.ForHost().With("CGO_ENABLED=1") // as with a C compiler
+	buildID := func(g project.Go) string {
+		id, err := g.Run(t.Context(), "list", "-export", "-f", "{{.BuildID}}", "net")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return id
+	}
+	packed := buildID(Packer{Go: machine}.goFor(Host))
+	install := regexp.MustCompile(`(?m)^ +((?:\w+=\S+ )*)go install \./cmd/overtime$`)
+	for _, page := range []string{"README.md", "game/TUTORIAL.md", "cmd/overtime/README.md"} {
+		text, _ := os.ReadFile(filepath.Join(machine.Dir, page))
+		line := install.FindStringSubmatch(string(text))
+		if line == nil || buildID(machine.With(strings.Fields(line[1])...)) != packed {
+			t.Errorf("after the installation in %s, overtime new compiles the command again: %q", page, line)
+		}
 	}
 }

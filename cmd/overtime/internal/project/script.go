@@ -12,6 +12,9 @@ import (
 // ScriptEntry is the module of a game in TypeScript whose default export is its rules.
 const ScriptEntry = "game.ts"
 
+// LocalScriptEntry is the module of a game in TypeScript whose default export is its local game, if it has one.
+const LocalScriptEntry = "local-game.ts"
+
 // Find is Open for the commands that also take a game in TypeScript.
 func Find(ctx context.Context, dir string, env []string) (*Project, error) {
 	if root := ScriptRoot(dir); root != "" {

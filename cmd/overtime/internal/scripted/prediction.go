@@ -103,18 +103,26 @@ func (p Predictor) LocalModule(ctx context.Context, source string) (module, supp
 }
 
 // shared returns a file that all games have in common. It looks beside this program, which the file must fit, and then
-// where Node.js looks for the game's packages. Otherwise it has the file made in the source of Overtime.
+// where Node.js looks for the game's packages. A game without those has the file made in the source of Overtime.
 func (p Predictor) shared(source, file string, build func(project.Go) ([]byte, error)) ([]byte, error) {
 	var places []string
 	if self, err := os.Executable(); err == nil {
 		places = append(places, filepath.Dir(self))
 	}
+	packages := len(places)
 	for dir, last := source, ""; dir != last; dir, last = filepath.Dir(dir), dir {
 		places = append(places, filepath.Join(dir, "node_modules", "overtime"))
 	}
 	for _, dir := range places {
 		if content, err := os.ReadFile(filepath.Join(dir, file)); !errors.Is(err, fs.ErrNotExist) {
 			return content, err
+		}
+	}
+	for _, dir := range places[packages:] {
+		if _, err := os.Stat(filepath.Join(dir, ModuleFile)); err == nil { // a clone need not fit them any more
+			return nil, fmt.Errorf("%s %w, because Overtime was packed for this game before it had %s. To add it, "+
+				"run this in your clone of Overtime:\n\n  make npm GAME=%q\n\nThen run this in the game's folder:\n\n"+
+				"  npm install ./third_party/overtime*.tgz", file, ErrNoModule, project.LocalScriptEntry, source)
 		}
 	}
 	if p.Source != nil {

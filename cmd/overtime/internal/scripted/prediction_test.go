@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -90,5 +91,18 @@ func TestOnlyAPredictingGameShipsLogic(t *testing.T) {
 	if err != nil || files["balls.predict.wasm.gz"] != "m" || len(files) != 2 || !strings.Contains(code, `"Ball"`) ||
 		strings.Contains(code, "swordfish") {
 		t.Errorf("%v: %.200q", err, files)
+	}
+}
+
+func TestCopiesWithoutTheLocalModuleSayHowToAddIt(t *testing.T) {
+	source := t.TempDir()
+	installed := filepath.Join(source, "node_modules", "overtime")
+	err := errors.Join(os.MkdirAll(installed, 0o755), os.WriteFile(filepath.Join(installed, ModuleFile), nil, 0o644))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, err = Predictor{}.LocalModule(t.Context(), source)
+	if !errors.Is(err, ErrNoModule) || !strings.Contains(err.Error(), "make npm GAME="+strconv.Quote(source)) {
+		t.Error(err)
 	}
 }

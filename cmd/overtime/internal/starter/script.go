@@ -12,7 +12,7 @@ import (
 )
 
 // TarballDir is the folder of a game in TypeScript that holds its copies of Overtime's npm packages.
-const TarballDir = "third_party"
+const TarballDir = npm.CopiesDir
 
 // CopiedPlatforms returns the platforms whose programs belong in TarballDir: this machine, its containers, and those of
 // most servers.

@@ -16,12 +16,12 @@ func main() {
 	p := npm.Packer{Go: project.Go{Dir: ".", Progress: say}}
 	flag.StringVar(&p.Version, "version", "", "`VERSION` such as v1.2.3; by default what git describe says")
 	platforms := flag.String("platforms", "", "all, or a `LIST` such as linux-x64,darwin-arm64; by default this machine")
-	copies := flag.String("copies", "", "`FOLDER` with a game's own copies, to replace in place of writing bin/npm")
+	flag.StringVar(&p.Game, "game", "", "`FOLDER` of a game whose own copies to replace, in place of writing bin/npm")
 	flag.Parse()
 	var err error
 	p.Platforms, err = npm.ParsePlatforms(*platforms)
-	if err == nil && *copies != "" {
-		err = p.Update(context.Background(), *copies)
+	if err == nil && p.Game != "" {
+		err = p.Update(context.Background())
 	} else if err == nil {
 		err = p.Pack(context.Background(), "bin/npm")
 	}

@@ -37,6 +37,13 @@ type writtenSave struct {
 	err   error
 }
 
+// isStored reports whether an image is known to be that of a player's stored save. A node that has just loaded the
+// state does not know, so the result may only spare work that has no effect.
+func (s *liveSaves) isStored(player uint32, image []byte) bool {
+	last := s.written[player]
+	return last.err == nil && bytes.Equal(image, last.image)
+}
+
 func (p *program) declareSave(h *callback, def *game.Def) error {
 	if !def.Saves || h.argument.Kind() != reflect.Struct {
 		return worded(def.Language.Name("PlayerSave")+" of "+titleOf(h.argument),

@@ -3,7 +3,6 @@
 package structs
 
 import (
-	"bytes"
 	"maps"
 	"reflect"
 	"slices"
@@ -68,7 +67,7 @@ func (m *match) noteRemoved(player uint32) {
 	delete(s.images, player)
 	switch {
 	case !m.followsSaves():
-	case image == nil && (last == nil || bytes.Equal(Save(nil, last), s.written[player].image)): // nothing is lost
+	case image == nil && (last == nil || !m.isYielded(player) && s.isStored(player, Save(nil, last))): // nothing to do
 	case last != nil && m.isDetached(last):
 		put(&s.removed, player, last)
 	case image != nil:
@@ -134,7 +133,7 @@ func (m *match) imageSave(player uint32) {
 	if live == nil {
 		return
 	}
-	if s.scratch = Save(s.scratch[:0], live); bytes.Equal(s.scratch, s.written[player].image) {
+	if s.scratch = Save(s.scratch[:0], live); s.isStored(player, s.scratch) {
 		delete(s.images, player)
 		return
 	}

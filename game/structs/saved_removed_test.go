@@ -108,6 +108,8 @@ func barrowDef[E any]() game.Def {
 		},
 		Commands: []structs.Handler[state]{structs.Command("do", do)},
 		Handlers: []structs.Handler[state]{structs.PlayerSave(find)},
+
+		NextDeadline: func(*state) uint32 { return 0 }, // so that a seat can yield its save
 	}.Game()
 }
 
@@ -181,4 +183,33 @@ func TestTheSaveOfARemovedStruct(t *testing.T) {
 	expect(anywhere, "values", playBarrow[delver])
 	expect(anywhere, "pointers", playBarrow[*delver])
 	expect(byPointer, "pointers", playBarrow[*delver])
+}
+
+// A node that has loaded the state while a save was yielded has no image of it, and must decide as the others do.
+func TestAYieldedSaveMayLeaveAndReturnUnchanged(t *testing.T) {
+	for _, reload := range []bool{false, true} {
+		c, to := gametest.NewCluster(barrowDef[*delver]()), game.Destination{Game: "barrow"}
+		c.Saves[gametest.SaveKey{Name: "barrow", Player: "ann"}] = []byte(`{"Gold":10}`)
+		first, _, err := c.Enter(to, game.Player{ID: "ann"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		first.Join(game.Player{ID: "bob"})
+		c.Step()
+		if _, _, err := c.Enter(to, game.Player{ID: "ann"}); err != nil {
+			t.Fatal(err)
+		}
+		c.Run(2)
+		if reload {
+			if err := first.Match.Load(first.Match.Save(nil)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		first.Command(2, []byte(`do "other:remove"`))
+		first.Command(2, []byte(`do "other:add"`))
+		c.Step()
+		if d := structs.State[barrow[*delver]](first.Match).find(1); d == nil || d.Pouch.Gold != 10 {
+			t.Errorf("reload %v: the delver is %+v, want one with 10 gold", reload, d)
+		}
+	}
 }

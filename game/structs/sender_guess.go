@@ -82,8 +82,7 @@ func (m *match) settleBalance(player uint32) {
 	delete(m.saves.balances, player)
 	if live := m.loadedSave(player); live != nil {
 		m.saves.scratch = Save(m.saves.scratch[:0], live)
-		// Only an image that is stored may be left out, since a node that has just loaded the state has none.
-		if last := m.saves.written[player]; last.err != nil || !bytes.Equal(m.saves.scratch, last.image) {
+		if !m.saves.isStored(player, m.saves.scratch) {
 			m.saves.setBalance(player, bytes.Clone(m.saves.scratch))
 		}
 	}

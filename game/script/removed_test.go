@@ -38,6 +38,7 @@ function act(m, t, words) {
       case 'replace': m.all.push ? (m.all[0] = new Hero({ owner: 1 })) : add(m, new Hero({ owner: 1 })); break;
       case 'spread': m.all = m.all.map((e) => ({ ...e, save: { ...e.save, gold: 0 } })); break;
       case 'reset': h.save = new Save(); break;
+      case 'disown': h.owner = 0; break;
       case 'vacate': h.owner = 0; h.save.gold = 0; break;
       case 'refuse': return o.refuse('no');
       case 'throw': throw new Error('oops');
@@ -151,6 +152,8 @@ func TestTheSaveOfARemovedElement(t *testing.T) {
 			}
 			if container != heroMap {
 				cases["do:vacate remove"] = "0 10"
+				cases["do:earn disown add"] = "0 12"
+				cases["do:drop disown add, do:earn"] = "10 2"
 			}
 			if container == heroList {
 				cases["do:spread"] = "0 0"

@@ -144,8 +144,8 @@ export class Saves {
     for (const [player, { element, owned, save }] of before) {
       const next = now.get(player);
       if (next && (next.element === element || !awaitsSave(next, defaults?.get(next.save)))) continue;
-      // An element that has lost its owner may have been cleared for the next one.
-      if (owned.field && (element as Members)[owned.field] !== player) continue;
+      // An element that has lost its owner may have been cleared for the next one. A new one's defaults are no better.
+      if (!next && owned.field && (element as Members)[owned.field] !== player) continue;
       moves.removed(player, owned.saveIn(element) ?? save);
       before.delete(player);
     }

@@ -53,6 +53,10 @@ func run(root string, check bool) error {
 	if made[worker], err = build(filepath.Join(web, "src", "local", "worker.ts"), api.BuildOptions{}); err != nil {
 		return err
 	}
+	update := filepath.Join(root, "cmd", "overtime", "internal", "portal", "update.js")
+	if made[update], err = build(filepath.Join(web, "src", "portal-update.ts"), api.BuildOptions{}); err != nil {
+		return err
+	}
 	addon := filepath.Join(root, "netcode", "godot", "addons", "overtime")
 	if made[filepath.Join(addon, "internal", "web_host.gd")], err = godotHost(web); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
@@ -85,8 +86,11 @@ func zipClient(c *server.Call) error {
 		}
 	}
 	warnings := site.Point(base, types.Version)
+	if err := site.Version(); err != nil {
+		return err
+	}
 	var packed bytes.Buffer
-	if err := site.WriteZip(&packed); err != nil {
+	if err := site.WriteZip(&packed, time.Now()); err != nil {
 		return err
 	}
 	if err := replaceFile(*out, packed.Bytes()); err != nil {

@@ -153,9 +153,11 @@ test('npm creates a game that passes its test and runs', async (t) => {
     await run(game, 'npx overtime zip');
     const files = unzip(readFileSync(path.join(game, 'web.zip')));
     const shipped = (name: string) => readFileSync(path.join(game, 'node_modules/overtime', name));
-    assert.ok(files.get('overtime-local/game.wasm')?.equals(shipped('overtime-local.wasm')));
+    const local = (type: string) => [...files].find(([name]) => name.match(`^overtime-local/game-\\w+\\.${type}$`))?.[1];
+    assert.ok(local('js'));
+    assert.ok(local('wasm')?.equals(shipped('overtime-local.wasm')));
     assert.ok(files.get('overtime-local/worker.js')?.includes(shipped('overtime-local-exec.js')));
-    for (const name of ['index.html', 'overtime.js', 'overtime-local.js', 'overtime-local/game.js']) {
+    for (const name of ['index.html', 'overtime.js', 'overtime-local.js']) {
       assert.ok(files.has(name), name);
     }
   });

@@ -205,6 +205,7 @@ func (d *developer) watch(ctx context.Context) {
 			if reload && build > 1 {
 				d.news.reloadPages()
 			}
+			d.news.set(func(u *update) { u.Build = build })
 			build, reload = build+1, false
 			rules.start(ctx, d.rewriteRules)
 			checks.start(ctx, d.check)

@@ -22,6 +22,7 @@ bar.style = 'position:fixed;z-index:2147483647;left:0;right:0;bottom:0;margin:0;
 const link = (text) => Object.assign(document.createElement('a'),
   { href: '/_dev/replay', target: '_blank', textContent: text, style: 'color:#fff' });
 let page = PAGE;
+let build;
 (function listen() {
   const socket = new WebSocket(location.origin.replace('http', 'ws') + '/_dev/news');
   socket.onclose = () => setTimeout(listen, 1000);
@@ -31,6 +32,8 @@ let page = PAGE;
       page = news.page;
       return location.reload();
     }
+    if (build !== undefined && news.build !== build) dispatchEvent(new Event('overtime-dev-reloaded'));
+    build = news.build;
     bar.replaceChildren(...news.text.split(/(http:\S+\/_dev\/replay\S*)/).map((s, i) => i % 2 ? link(s) : s));
     if (news.text) document.body.append(bar);
     else bar.remove();
@@ -45,6 +48,8 @@ let page = PAGE;
 type update struct {
 	Text string `json:"text"` // the current error; "" if there is none
 	Page int64  `json:"page"` // identifies the embedded files; a page that was loaded with another number reloads
+
+	Build uint32 `json:"build"` // the number of the program that runs, for the client's local matches
 }
 
 // news holds the latest update. Any goroutine may use it.

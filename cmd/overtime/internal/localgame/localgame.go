@@ -60,15 +60,16 @@ func (b Builder) Build(ctx context.Context, packages []project.Package) (map[str
 	} else if p == nil {
 		return nil, nil
 	}
-	files, addresses := map[string][]byte{}, map[string]string{}
-	add := func(role, name string, content []byte) { // with a query, so that no cache mixes two builds
-		files[Dir+"/"+name], addresses[role] = content, fmt.Sprintf("%s?%.8x", name, sha256.Sum256(content))
+	files, described := map[string][]byte{}, map[string]any{"bytes": len(p.module)}
+	add := func(role, extension string, content []byte) { // by its hash, so that no cache or upload mixes two builds
+		name := fmt.Sprintf("game-%.8x%s", sha256.Sum256(content), extension)
+		files[Dir+"/"+name], described[role] = content, name
 	}
-	add("module", "game.wasm", p.module)
+	add("module", ".wasm", p.module)
 	if p.script != nil {
-		add("script", "game.js", p.script)
+		add("script", ".js", p.script)
 	}
-	list, _ := json.Marshal(addresses) // strings always encode
+	list, _ := json.Marshal(described) // strings and numbers always encode
 	files[Dir+"/worker.js"] = slices.Concat(fmt.Appendf(nil, "const overtimeFiles = %s;\n", list), p.support, worker)
 	return files, nil
 }

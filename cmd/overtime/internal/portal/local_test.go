@@ -23,10 +23,13 @@ func TestPointWithoutServer(t *testing.T) {
 		t.Errorf("warnings: %q", warnings)
 	}
 	const meta = `<meta name="overtime-server" content=""><meta name="overtime-local" content="`
+	versioned := "worker-" + hash([]byte(worker)) + ".js"
+	named := `<meta name="overtime-worker" content="` + versioned + `">`
 	for name, want := range map[string]string{
-		"index.html":      meta + `./local"><script src="./overtime.js"></script><a href="/shop">`,
-		"help/index.html": meta + `../local"><p>`,
-		"local/worker.js": worker,
+		"index.html":         meta + `./local">` + named + `<script src="./overtime.js"></script><a href="/shop">`,
+		"help/index.html":    meta + `../local">` + named + `<p>`,
+		"local/worker.js":    worker,
+		"local/" + versioned: worker,
 	} {
 		if got := string(site.files[name]); got != want {
 			t.Errorf("%s is %s, want %s", name, got, want)

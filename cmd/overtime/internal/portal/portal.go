@@ -30,8 +30,10 @@ const (
 
 // Site is a web client. It is not safe for concurrent use.
 type Site struct {
-	files map[string][]byte // by path, without a leading slash
-	local string            // the folder of AddLocalGame, or ""
+	files  map[string][]byte // by path, without a leading slash
+	served map[string][]byte // those of them that are Overtime's client
+	local  string            // the folder of AddLocalGame, or ""
+	worker string            // the name of the script in it that starts this version
 }
 
 // ParseServer returns the base URL of a server, from what an author may type: a host, or an HTTPS or WebSocket URL.
@@ -69,6 +71,7 @@ func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 	}
 	if s.mentions("overtime.js") {
 		maps.Copy(s.files, served) // a server prefers these to the page's own too
+		s.served = served
 	}
 	if !s.mentions(serverMeta) {
 		return nil, errors.New("it does not contain Overtime's client: if it has a build step, build it first")
@@ -79,8 +82,14 @@ func Read(page fs.FS, served map[string][]byte) (*Site, error) {
 // AddLocalGame adds the files of a local game, which are all in one folder. Point tells the pages where that is.
 func (s *Site) AddLocalGame(folder string, files map[string][]byte) error {
 	maps.Copy(s.files, files)
-	s.local = folder
+	worker := files[folder+"/worker.js"]
+	s.local, s.worker = folder, "worker-"+hash(worker)+".js" // which the next upload does not replace
+	s.files[folder+"/"+s.worker] = worker
 	return s.checkCount()
+}
+
+func (s *Site) isOfLocalGame(name string) bool {
+	return s.local != "" && strings.HasPrefix(name, s.local+"/")
 }
 
 // add reads a file or a folder. It follows symbolic links, whose loops end at the limits.
@@ -125,9 +134,10 @@ func (s *Site) Len() int { return len(s.files) }
 
 func (s *Site) names() []string { return slices.Sorted(maps.Keys(s.files)) }
 
-// WriteZip writes the files, with index.html at the top. The same files give the same bytes.
-func (s *Site) WriteZip(w io.Writer) error {
-	z, modified := zip.NewWriter(w), time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+// WriteZip writes the files, with index.html at the top. Their time must differ from that of earlier uploads,
+// because hosts tell by it whether a browser's copy is up to date.
+func (s *Site) WriteZip(w io.Writer, modified time.Time) error {
+	z := zip.NewWriter(w)
 	for _, name := range s.names() {
 		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: modified}
 		header.SetMode(0o644)

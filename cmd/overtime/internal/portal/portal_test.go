@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 )
 
 func folder(files map[string]string) fstest.MapFS {
@@ -28,7 +29,7 @@ func pack(files map[string]string) (packed map[string]string, warnings []string,
 	site, err := Read(folder(files), client)
 	if err == nil {
 		warnings = site.Point(server, 7)
-		err = site.WriteZip(&b)
+		err = site.WriteZip(&b, time.Now())
 	}
 	if err != nil {
 		return nil, nil, err

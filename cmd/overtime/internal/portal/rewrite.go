@@ -18,9 +18,10 @@ const (
 	serverMeta  = "overtime-server"
 	versionMeta = "overtime-version"
 	localMeta   = "overtime-local"
+	workerMeta  = "overtime-worker"
 )
 
-var ownMetas = []string{serverMeta, versionMeta, localMeta}
+var ownMetas = []string{serverMeta, versionMeta, localMeta, workerMeta}
 
 // Each pattern has two groups: the text before an absolute path, and that path.
 var (
@@ -70,7 +71,7 @@ func (s *Site) Point(server *url.URL, version uint32) (warnings []string) {
 	for _, name := range s.names() {
 		r := rewriter{site: s, server: server, name: name, depth: strings.Count(name, "/")}
 		switch text := s.files[name]; {
-		case s.local != "" && strings.HasPrefix(name, s.local+"/"):
+		case s.isOfLocalGame(name):
 		case isPage(name):
 			s.files[name] = []byte(r.page(string(text), meta))
 		case isScript(name):
@@ -150,12 +151,27 @@ func (r *rewriter) warn(text string) {
 	}
 }
 
-// page rewrites the attributes, styles and scripts of an HTML page, and adds meta before its first script or content.
-// Everything else keeps its bytes.
+// page rewrites the attributes, styles and scripts of an HTML page, and adds meta. Everything else keeps its bytes.
 func (r *rewriter) page(text, meta string) string {
 	if local := r.site.local; local != "" { // the client takes it as relative to the page, whatever its <base> says
 		meta += fmt.Sprintf(`<meta name="%s" content="%s">`, localMeta, r.top()+local)
+		meta += fmt.Sprintf(`<meta name="%s" content="%s">`, workerMeta, r.site.worker)
 	}
+	return rewritePage(text, meta, func(tag *html.Token, raw string) string {
+		if tag.Data == "meta" && slices.Contains(ownMetas, attribute(*tag, "name")) {
+			return ""
+		} else if r.attributes(tag) {
+			return tag.String()
+		}
+		return raw
+	}, r.content)
+}
+
+// rewritePage replaces each start tag and each text of an HTML page with what a function returns for it, and adds first
+// before its first script or content.
+func rewritePage(text, first string, tag func(*html.Token, string) string,
+	content func(html.Token, string) string,
+) string {
 	var out strings.Builder
 	var open html.Token // the tag whose text follows
 	for z := html.NewTokenizer(strings.NewReader(text)); ; {
@@ -163,20 +179,16 @@ func (r *rewriter) page(text, meta string) string {
 		raw := string(z.Raw()) // Token changes it
 		switch kind {
 		case html.ErrorToken:
-			return out.String() + raw + meta
+			return out.String() + raw + first
 		case html.StartTagToken, html.SelfClosingTagToken:
 			open = z.Token()
 			if !slices.Contains([]string{"html", "head", "meta", "title"}, open.Data) {
-				out.WriteString(meta)
-				meta = ""
+				out.WriteString(first)
+				first = ""
 			}
-			if open.Data == "meta" && slices.Contains(ownMetas, attribute(open, "name")) {
-				raw = ""
-			} else if r.attributes(&open) {
-				raw = open.String()
-			}
+			raw = tag(&open, raw)
 		case html.TextToken:
-			raw = r.content(open, raw)
+			raw = content(open, raw)
 		default:
 			open = html.Token{}
 		}
@@ -198,7 +210,7 @@ func (r *rewriter) content(of html.Token, text string) string {
 
 // attributes rewrites the paths in a tag, and reports whether there were any.
 func (r *rewriter) attributes(tag *html.Token) (changed bool) {
-	if r.server != nil && strings.EqualFold(attribute(*tag, "http-equiv"), "Content-Security-Policy") {
+	if r.server != nil && hasPolicy(*tag) {
 		r.warn("its Content-Security-Policy must allow connections to the server")
 	}
 	for i, a := range tag.Attr {
@@ -220,6 +232,10 @@ func (r *rewriter) attributes(tag *html.Token) (changed bool) {
 		changed = changed || tag.Attr[i].Val != a.Val
 	}
 	return changed
+}
+
+func hasPolicy(tag html.Token) bool {
+	return strings.EqualFold(attribute(tag, "http-equiv"), "Content-Security-Policy")
 }
 
 func attribute(tag html.Token, key string) string {

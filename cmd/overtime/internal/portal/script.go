@@ -11,17 +11,14 @@ import (
 // script rewrites imports. Any other string may be relative to the page or to the script, or no path at all, so it only
 // gets a warning. The parser is one in Go, because the author of a game in Go may have no Node.js.
 func (r *rewriter) script(text string) string {
-	code := append(make([]byte, 0, len(text)+1), text...) // with room for the parser's end mark, it makes no copy
-	tree, err := js.Parse(parse.NewInputBytes(code), js.Options{})
+	s, err := parseScript(text)
 	if err != nil {
 		r.warn("a script cannot be parsed, so its absolute paths stay as they are: make them relative")
 		return text
 	}
-	s := &scriptPaths{imports: map[*byte]token{}}
-	js.Walk(s, tree)
 	for _, literal := range s.literals {
 		for _, parts := range stringPath.FindAllStringSubmatch(string(literal), -1) { // it may have HTML or CSS
-			if s.imports[&literal[0]] == nil && r.isLocal(parts[2]) {
+			if !s.imports[&literal[0]].isAbsolute() && r.isLocal(parts[2]) {
 				r.warn(fmt.Sprintf("the path %q will not be found on a portal: make it relative", parts[2]))
 			}
 		}
@@ -34,23 +31,42 @@ func (r *rewriter) script(text string) string {
 	if s.addsSlash && strings.Contains(text, "__vite__mapDeps") {
 		r.warn("its chunks will not be found on a portal: set base: './' in vite.config.js")
 	}
-	var out strings.Builder
-	done := 0
-	for i := 0; i < len(code) && len(s.imports) > 0; i++ {
-		if module := s.imports[&code[i]]; module != nil {
-			out.WriteString(text[done:i+1] + r.imported(module))
-			done = i + 1 + len(module.text())
-		}
-	}
-	return out.String() + text[done:]
+	return s.replaceImports(r.imported)
 }
 
-// imported returns what stands for the absolute path of a module.
+// imported returns what stands for the path of a module.
 func (r *rewriter) imported(module token) string {
-	if module.continues() {
+	switch {
+	case !module.isAbsolute():
+		return module.text()
+	case module.continues():
 		return r.top() + module.text()[1:]
 	}
 	return r.relative(module.text())
+}
+
+func parseScript(text string) (*scriptPaths, error) {
+	code := append(make([]byte, 0, len(text)+1), text...) // with room for the parser's end mark, it makes no copy
+	tree, err := js.Parse(parse.NewInputBytes(code), js.Options{})
+	if err != nil {
+		return nil, err
+	}
+	s := &scriptPaths{text: text, code: code, imports: map[*byte]token{}}
+	js.Walk(s, tree)
+	return s, nil
+}
+
+// replaceImports returns the script with another text in the token of each module.
+func (s *scriptPaths) replaceImports(replace func(module token) string) string {
+	var out strings.Builder
+	done := 0
+	for i := 0; i < len(s.code) && len(s.imports) > 0; i++ {
+		if module := s.imports[&s.code[i]]; module != nil {
+			out.WriteString(s.text[done:i+1] + replace(module))
+			done = i + 1 + len(module.text())
+		}
+	}
+	return out.String() + s.text[done:]
 }
 
 // A token is a string or the first part of a template, with its delimiters. It is a slice of the script.
@@ -85,8 +101,13 @@ func tokenOf(n js.INode) token {
 	return nil
 }
 
-// scriptPaths collects what may be an absolute path in a script.
+// scriptPaths collects what may be a path in a script.
 type scriptPaths struct {
+	text string
+	code []byte // the parser's copy of it
+
+	computesImport bool // the path of a module is no literal
+
 	imports   map[*byte]token // by where they begin
 	requests  []string        // of the global fetch
 	literals  [][]byte        // the strings, and all parts of templates
@@ -127,7 +148,7 @@ func (s *scriptPaths) Enter(node js.INode) js.IVisitor {
 func (*scriptPaths) Exit(js.INode) {}
 
 func (s *scriptPaths) addImport(module token) {
-	if module.isAbsolute() {
+	if len(module) > 0 {
 		s.imports[&module[0]] = module
 	}
 }
@@ -137,6 +158,7 @@ func (s *scriptPaths) addCall(callee js.IExpr, argument token) {
 	case *js.LiteralExpr:
 		if callee.TokenType == js.ImportToken {
 			s.addImport(argument)
+			s.computesImport = s.computesImport || argument == nil || argument.continues()
 		}
 	case *js.Var:
 		if string(callee.Name()) == "fetch" && argument.isAbsolute() && argument.text() != "/" {

@@ -18,6 +18,8 @@ export interface LocalOptions {
   services?: Readonly<Record<string, (request: never) => unknown>>;
   /** Is told what the player should know about the browser's storage. By default that goes to the console. */
   onTrouble?: (trouble: LocalTrouble) => void;
+  /** Is told how much of the game's files has arrived, from 0 to 1, while the call waits for them. */
+  onProgress?: (share: number) => void;
   /** The address of the folder overtime-local. By default it is at the root of the page's host, or in the zip file. */
   files?: string | URL;
 }

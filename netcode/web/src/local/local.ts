@@ -13,33 +13,74 @@ const REPLACED = 4005;
 
 /** One worker runs all matches of the page, so the next one needs no network. */
 let running: Promise<Worker> | undefined;
+/** Under overtime dev: the worker of an earlier build, which plays if the newest cannot be loaded. */
+let earlier: Promise<Worker> | undefined;
 let current: Match | undefined;
 /** Settles when the last call of open has. */
 let opening: Promise<unknown> = Promise.resolve();
+/** How many calls of open have not settled. */
+let waiting = 0;
+/** Of the call that waits for the files. */
+let onProgress: LocalOptions['onProgress'];
+
+// The overlay of overtime dev says this after each save. A match continues in the reloaded page, with the new logic.
+addEventListener('overtime-dev-reloaded', () => {
+  earlier = running ?? earlier;
+  running = undefined;
+  if (waiting > 0) location.reload();
+  else if (current?.runs) void current.close().then(() => location.reload());
+});
 
 /** The address from which the page was loaded. A router may have changed its location since. */
 const loadedFrom = (): string => performance.getEntriesByType('navigation')[0]?.name || location.href;
 
+function workerAddress(files: LocalOptions['files']): URL {
+  const meta = (name: string) => document.querySelector<HTMLMetaElement>(`meta[name=${name}]`)?.content;
+  const folderAt = (at: string | URL) => new URL(String(at).replace(/\/?$/, '/'), loadedFrom()).href;
+  const packed = meta('overtime-local');
+  const folder = folderAt(files ?? packed ?? '/overtime-local');
+  const versioned = packed && folder === folderAt(packed) ? meta('overtime-worker') : undefined;
+  return new URL(versioned ?? 'worker.js', folder);
+}
+
 function start(files: LocalOptions['files']): Promise<Worker> {
-  const packed = document.querySelector<HTMLMetaElement>('meta[name=overtime-local]')?.content;
-  const folder = String(files ?? packed ?? '/overtime-local').replace(/\/?$/, '/');
-  const url = new URL(`${folder}worker.js`, loadedFrom());
+  const url = workerAddress(files);
+  if (origin === 'null') {
+    throw new Error('this site does not let the game run in the browser: its frame needs allow-same-origin');
+  }
+  if (url.origin !== origin) throw new Error(`the files of a local game must be on ${origin}, not on ${url.origin}`);
   const worker = new Worker(url, { type: 'module' });
   return new Promise((resolve, reject) => {
     const fail = (text: string): void => {
       worker.terminate();
       running = undefined;
-      current?.end(FAILED, text);
+      if (current?.worker === worker) current.end(FAILED, text);
       reject(new Error(text));
     };
-    worker.onmessage = ({ data }: MessageEvent<Loaded>) => (data.error ? fail(data.error) : resolve(worker));
+    worker.onmessage = ({ data: { error, share } }: MessageEvent<Loaded>) => {
+      if (error) fail(error);
+      else if (share === undefined) resolve(worker);
+      else guarded(() => onProgress?.(share));
+    };
     worker.onerror = ({ message }) => fail(message ? `the local match has failed: ${message}` :
-      `cannot load ${url}: the connection is gone, or the game was built without a local game`);
+      `cannot load ${url}: the connection is gone, the page is out of date, or the game has no local game`);
   });
 }
 
+function load(files: LocalOptions['files']): Promise<Worker> {
+  return (running ??= start(files).then((worker) => {
+    if (!current?.runs) earlier?.then((old) => old.terminate(), () => {});
+    earlier = undefined;
+    return worker;
+  }, (err: unknown) => {
+    if (!earlier) throw err;
+    console.warn(`overtime: an earlier build of the local game plays: ${String(err)}`);
+    return earlier;
+  }));
+}
+
 export async function preload({ files }: Pick<LocalOptions, 'files'>): Promise<void> {
-  await (running ??= start(files));
+  await load(files);
 }
 
 /** The module checks their members. */
@@ -50,17 +91,20 @@ function check(options: unknown, example: string): void {
 }
 
 export function open(o: LocalOptions): Promise<LocalMatch> {
+  waiting++;
   const opened = opening.then(async () => {
     check(o, 'local({ bots: 3 })');
     for (const [name, service] of Object.entries(o.services ?? {})) {
       if (typeof service !== 'function') throw new TypeError(`the service ${name} must be a function`);
     }
     await current?.close();
-    const worker = await (running ??= start(o.files));
-    current = new Match(o);
-    return current.open(worker);
+    onProgress = o.onProgress;
+    const worker = await load(o.files).finally(() => (onProgress = undefined));
+    navigator.storage?.persist?.().catch(() => {}); // or the browser may delete the match when its disk gets full
+    current = new Match(o, worker);
+    return current.open();
   });
-  opening = opened.catch(() => {});
+  opening = opened.catch(() => {}).then(() => waiting--);
   return opened;
 }
 
@@ -74,15 +118,19 @@ class Match {
   private ended: { code: number; reason: string } | undefined;
   private closing: Promise<void> | undefined;
 
-  constructor(private readonly o: LocalOptions) {
+  constructor(private readonly o: LocalOptions, readonly worker: Worker) {
     this.channel.port1.onmessage = ({ data }: MessageEvent<ToPage>) => this.receive(data);
   }
 
-  async open(worker: Worker): Promise<LocalMatch> {
-    const { services = {}, onTrouble: _, files: __, ...options } = this.o;
+  get runs(): boolean {
+    return !this.ended;
+  }
+
+  async open(): Promise<LocalMatch> {
+    const { services = {}, onTrouble: _, onProgress: __, files: ___, ...options } = this.o;
     try {
       const order: Open = { options: JSON.stringify(options), services: Object.keys(services), held: document.hidden };
-      worker.postMessage(order, [this.channel.port2]);
+      this.worker.postMessage(order, [this.channel.port2]);
       document.addEventListener('visibilitychange', this.hold);
       const { matchId, continued, players, map } = await this.reply<Opened>(0);
       const pause = (on: boolean): void => {

@@ -2,8 +2,9 @@
 
 import type { LocalPlayer, LocalTrouble } from '../client/local.js';
 
-/** The worker's only message on its own port: its files are there, or they are not. */
+/** The worker's message on its own port: a share of its files is there, or all are, or it has failed. */
 export interface Loaded {
+  readonly share?: number;
   readonly error?: string;
 }
 

@@ -39,19 +39,33 @@ export interface Game {
 }
 
 /** The overtime command puts these before the worker's code: the files of this build, and Go's wasm_exec.js. */
-declare const overtimeFiles: { readonly module: string; readonly script?: string };
+declare const overtimeFiles: { readonly module: string; readonly bytes: number; readonly script?: string };
 declare const Go: new () => { importObject: WebAssembly.Imports; run(instance: WebAssembly.Instance): Promise<void> };
 
 /** Downloads the game. The result starts it, and calls crashed if it ever stops. */
-export async function download(crashed: (err: unknown) => void): Promise<() => Promise<Game>> {
-  const { module, script } = overtimeFiles;
+export async function download(
+  progress: (share: number) => void, crashed: (err: unknown) => void,
+): Promise<() => Promise<Game>> {
+  const { module, bytes, script } = overtimeFiles;
   const beside = (file: string) => new URL(file, import.meta.url).href;
   const [response, handlers] = await Promise.all([
     fetch(beside(module), { priority: 'low' }),
     script ? (import(beside(script)) as Promise<{ default: unknown }>) : undefined,
   ]);
   if (!response.ok) throw new Error(`${response.url}: HTTP ${response.status}`);
-  const file = await response.blob(); // which need not stay in memory; streaming would depend on its Content-Type
+  let arrived = 0;
+  const percent = (): number => Math.floor((100 * Math.min(arrived, bytes)) / bytes);
+  const counted = response.body!.pipeThrough(new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, next) {
+      const before = percent();
+      arrived += chunk.length;
+      if (percent() > before) progress(percent() / 100);
+      next.enqueue(chunk);
+    },
+  }));
+  // A blob need not stay in memory. Compiling the stream would depend on its Content-Type.
+  const file = await new Response(counted).blob();
+  if (file.size !== bytes) throw new Error(`${response.url} has ${file.size} bytes in place of ${bytes}`);
   return async () => {
     const go = new Go();
     const { instance } = await WebAssembly.instantiate(await file.arrayBuffer(), go.importObject);

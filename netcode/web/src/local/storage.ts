@@ -22,12 +22,16 @@ const committed = (transaction: IDBTransaction): Promise<unknown> => new Promise
   transaction.onabort = () => reject(transaction.error);
 });
 
+type Changes = Map<string, Uint8Array | undefined>;
+
 export class GameStorage {
-  /** It stays undefined unless all entries have been read, so that none is overwritten unseen. */
   private db: IDBDatabase | undefined;
-  private mark: unknown;
+  /** All entries with their newest values. Nothing is written unless they have been read, and this tab holds them. */
+  private entries: Changes | undefined;
+  /** This tab's last mark, and that of a write that may have been committed as the connection was lost. */
+  private marks: unknown[] = [];
   /** The newest values that are not stored yet. Those of a write that has failed go with the next one. */
-  private unwritten = new Map<string, Uint8Array | undefined>();
+  private unwritten: Changes = new Map();
   private writing: Promise<void> | undefined;
   private failing = false;
 
@@ -40,18 +44,13 @@ export class GameStorage {
   async open(): Promise<StoredEntry[]> {
     let entries: StoredEntry[] = [];
     try {
-      const opening = indexedDB.open('overtime-local', 1);
-      opening.onupgradeneeded = () => opening.result.createObjectStore(TABLE);
-      const db = await result(opening);
-      db.onversionchange = () => db.close(); // the page deletes the database
-      const transaction = db.transaction(TABLE, 'readwrite');
-      const table = transaction.objectStore(TABLE);
-      const all = IDBKeyRange.bound([this.game], [this.game, []]);
-      const [keys, values] = await Promise.all([result(table.getAllKeys(all)), result(table.getAll(all))]);
-      entries = keys.map((key, i) => [(key as string[])[1]!, values[i]]);
-      this.mark = entries.find(([name]) => name === MARK)?.[1];
-      this.db = db;
-      await this.commit(table);
+      await this.transact(async (table) => {
+        const all = IDBKeyRange.bound([this.game], [this.game, []]);
+        const [keys, values] = await Promise.all([result(table.getAllKeys(all)), result(table.getAll(all))]);
+        entries = keys.map((key, i) => [(key as string[])[1]!, values[i]]);
+        this.entries = new Map(entries);
+        await this.commit(table, this.entries.get(MARK));
+      });
     } catch (err) {
       this.failed(err);
     }
@@ -60,23 +59,57 @@ export class GameStorage {
 
   /** Changes entries, all together or not at all. */
   write(changes: readonly StoredEntry[]): void {
-    if (!this.db) return;
-    for (const [name, value] of changes) this.unwritten.set(name, value);
+    if (!this.entries) return;
+    for (const [name, value] of changes) {
+      this.unwritten.set(name, value);
+      if (value) this.entries.set(name, value);
+      else this.entries.delete(name);
+    }
     this.writing ??= this.drain().finally(() => (this.writing = undefined));
   }
 
   /** Waits for the writes. */
   async close(): Promise<void> {
     await this.writing;
+    this.release();
+  }
+
+  private release(): void {
+    this.entries = undefined;
     this.db?.close();
   }
 
+  private async connect(): Promise<IDBDatabase> {
+    const opening = indexedDB.open('overtime-local', 1);
+    opening.onupgradeneeded = () => opening.result.createObjectStore(TABLE);
+    const db = await result(opening);
+    db.onversionchange = () => { // the page deletes the database, and wants none
+      this.release();
+      this.failed(undefined);
+    };
+    return db;
+  }
+
+  /** Runs a transaction, and once more on a new connection if it fails. iOS closes those of tabs in the background. */
+  private async transact(work: (table: IDBObjectStore) => Promise<void>): Promise<void> {
+    for (let again = true; ; again = false) {
+      try {
+        this.db ??= await this.connect();
+        return await work(this.db.transaction(TABLE, 'readwrite').objectStore(TABLE));
+      } catch (err) {
+        this.db?.close();
+        this.db = undefined;
+        if (!again) throw err;
+      }
+    }
+  }
+
   private async drain(): Promise<void> {
-    while (this.db && this.unwritten.size > 0) {
+    while (this.entries && this.unwritten.size > 0) {
       const changes = this.unwritten;
       this.unwritten = new Map();
       try {
-        await this.store(this.db, changes);
+        await this.transact((table) => this.store(table, changes));
         this.failing = false;
       } catch (err) {
         this.unwritten = new Map([...changes, ...this.unwritten]);
@@ -85,15 +118,15 @@ export class GameStorage {
     }
   }
 
-  private async store(db: IDBDatabase, changes: typeof this.unwritten): Promise<void> {
-    const table = db.transaction(TABLE, 'readwrite').objectStore(TABLE);
-    if ((await result(table.get([this.game, MARK]))) !== this.mark) {
-      db.close();
-      this.db = undefined;
+  private async store(table: IDBObjectStore, changes: Changes): Promise<void> {
+    const mark: unknown = await result(table.get([this.game, MARK]));
+    if (!this.entries) return;
+    if (mark !== undefined && !this.marks.includes(mark)) {
+      this.release();
       return this.tell({ kind: 'replaced', text: 'the match continues in another tab' });
     }
     try {
-      for (const [name, value] of changes) {
+      for (const [name, value] of mark === undefined ? this.entries : changes) { // the browser has deleted them all
         if (value) table.put(value, [this.game, name]);
         else table.delete([this.game, name]);
       }
@@ -101,14 +134,15 @@ export class GameStorage {
       table.transaction.abort(); // or it would commit a part
       throw err;
     }
-    await this.commit(table);
+    await this.commit(table, mark);
   }
 
-  private async commit(table: IDBObjectStore): Promise<void> {
+  private async commit(table: IDBObjectStore, found: unknown): Promise<void> {
     const mark = newMark();
+    this.marks = [found, mark];
     table.put(mark, [this.game, MARK]);
     await committed(table.transaction);
-    this.mark = mark;
+    this.marks = [mark];
   }
 
   private failed(err: unknown): void {

@@ -8,7 +8,7 @@ const describe = (err: unknown): string => (err instanceof Error ? err.message :
 const tellPage = (loaded: Loaded): void => postMessage(loaded);
 const crashed = (err: unknown): void => tellPage({ error: `the local match has failed: ${describe(err)}` });
 
-const downloaded = download(crashed);
+const downloaded = download((share) => tellPage({ share }), crashed);
 downloaded.then(() => tellPage({}), (err) => tellPage({ error: `cannot load the local game: ${describe(err)}` }));
 
 let started: Promise<Game> | undefined;

@@ -9,7 +9,8 @@ const cardName = (card) => `${SUITS[card >> 3]} ${RANKS[card & 7]}`;
 // Join a match. After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
-element('again').onclick = () => location.assign(location.pathname);
+element('again').onclick = () => server.features().then( // while the server is down, the page would not load again
+  () => location.assign(location.pathname), (error) => (element('status').textContent = error.message));
 element('reload').onclick = () => location.reload();
 const onStatus = (wait) => (element('status').textContent = describeWait(wait)); // in line, while the servers are full
 function play(place) {

@@ -15,7 +15,7 @@ function notify(text, seconds = 4) {
 // Join a match. A reloaded or reopened tab gets its seat back. Under overtime dev, each tab is a player of its own.
 const playerPerTab = document.getElementById('overtime-dev') !== null;
 const server = new Server(location.href, { playerPerTab });
-const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? '');
+const name = (nickname.value = history.state ?? new URLSearchParams(location.search).get('name') ?? storedName());
 const online = new AbortController(); // it ends the wait for the server
 const hasLocalGame = false; // true offers practice in the browser; see "Play without a server" in the manual
 const files = './overtime-local'; // of the local game; relative, so that the page works under any path
@@ -30,14 +30,16 @@ async function playOnline() {
   if (signal.aborted) return client.leave();
   show(client);
   // Download the local game now, so that it is there if the connection is lost.
-  if (hasLocalGame && !playerPerTab && !navigator.connection?.saveData) preloadLocal({ files }).catch(() => {});
+  if (hasLocalGame && !navigator.connection?.saveData) preloadLocal({ files }).catch(() => {});
 }
 
 // The same game runs in this browser, and continues after a reload.
 async function practise() {
   offer.disabled = mode.disabled = true;
+  const tell = match ? notify : (text) => (status.textContent = text);
+  const onProgress = (share) => tell(`Downloading the game: ${Math.round(100 * share)}%`);
   try {
-    solo = await local({ bots: 3, files, onTrouble: ({ text }) => notify(text, 10) });
+    solo = await local({ bots: 3, files, onProgress, onTrouble: ({ text }) => notify(text, 10) });
     show(connect(await solo.enter({ id: 'me', name: nickname.value })));
   } finally {
     offer.disabled = mode.disabled = false;
@@ -49,7 +51,8 @@ async function practise() {
   offer.hidden = again.hidden = invite.hidden = true;
 }
 
-function startOver() {
+async function startOver() {
+  await server.features(); // it fails while the server is down, when a reload would show the browser's error page
   history.replaceState(nickname.value, '', location.pathname); // the name outlasts a reload, and the address has none
   location.reload();
 }
@@ -61,8 +64,8 @@ function fail(error) {
 }
 
 offer.onclick = () => practise().catch(fail);
-mode.onclick = () => (solo ? startOver() : offer.onclick());
-again.onclick = () => (solo ? offer.onclick() : startOver());
+mode.onclick = () => (solo ? startOver().catch(fail) : offer.onclick());
+again.onclick = () => (solo || !hasServer() ? offer.onclick() : startOver().catch(fail));
 reload.onclick = () => location.reload();
 offer.hidden = mode.hidden = !hasLocalGame;
 if (hasLocalGame && (location.hash === '#practise' || !hasServer())) offer.onclick();
@@ -82,9 +85,21 @@ function play(place) {
   return connect(place);
 }
 
+// A frame loses its history when the page around it is reloaded, so the name is also stored. Browsers may block that.
+function storedName(newName) {
+  try {
+    const storage = playerPerTab ? sessionStorage : localStorage;
+    if (newName !== undefined) storage.setItem('mygame.name', newName);
+    return storage.getItem('mygame.name') ?? '';
+  } catch {
+    return '';
+  }
+}
+
 // The game sets Def.Renames, so entering again with a name renames the player.
 nickname.onchange = () => {
   history.replaceState(nickname.value, '');
+  storedName(nickname.value);
   if (match?.client.phase !== 'playing' || match.replay) return;
   (solo ? solo.enter({ id: 'me', name: nickname.value }) : server.enter({ name: nickname.value }))
     .then((place) => place.nameRefused && notify(place.nameRefused), (error) => notify(error.message));

@@ -11,7 +11,8 @@ function showStatus(text: string, ended: boolean): void {
   element('again').hidden = !ended;
   element('kick').hidden = ended;
 }
-element('again').onclick = () => location.assign(location.pathname);
+element('again').onclick = () => server.features().then( // while the server is down, the page would not load again
+  () => location.assign(location.pathname), (error: Error) => showStatus(error.message, true));
 element('reload').onclick = () => location.reload();
 
 // After a reload, enter returns the same seat. Under overtime dev, a second tab is a second player.

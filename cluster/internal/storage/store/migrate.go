@@ -61,11 +61,13 @@ func (s *Store) migrate(c *conn, format journal.Format) {
 	c.liftTimeouts(workTimeouts)
 	if c.postgres {
 		c.exec(`SELECT pg_advisory_xact_lock(8031718185726602597)`) // nodes start together
-		// While ALTER TABLE waits, as for a running pg_dump, the queries of all other nodes wait behind it.
-		c.exec(`SET LOCAL lock_timeout = '300ms'`)
+		c.exec(giveWay)
 	}
 	s.readSchema(c)
 	from := c.schema
+	if c.postgres && from > 0 && from < schemaOf(format) {
+		c.stopAutovacuum()
+	}
 	if c.schema == 0 {
 		format = cmp.Or(format, s.initial, journal.Latest())
 		c.exec(`CREATE TABLE IF NOT EXISTS overtime_migrations (number BIGINT PRIMARY KEY)`)
@@ -74,6 +76,22 @@ func (s *Store) migrate(c *conn, format journal.Format) {
 	if c.postgres && from > 0 {
 		c.extendPrivileges(from)
 	}
+}
+
+// giveWay bounds the wait of ALTER TABLE, as for a running pg_dump. The queries of all other nodes wait behind it.
+const giveWay = `SET LOCAL lock_timeout = '300ms'`
+
+// stopAutovacuum keeps autovacuum off the tables until the transaction ends. PostgreSQL cancels one that has blocked a
+// lock for deadlock_timeout, which is longer than giveWay. This lock holds up no query, so it can wait. A table whose
+// vacuum goes on, as one against wraparound does, is left out: the migration may not need it.
+func (c *conn) stopAutovacuum() {
+	c.exec(`SELECT set_config('lock_timeout', (setting::bigint + 2000)::text, true)
+		FROM pg_settings WHERE name = 'deadlock_timeout'`)
+	for _, t := range append(tablesOf(c.schema), table{name: versionTable(c.schema)}) {
+		c.exec(`DO $$ BEGIN LOCK TABLE ` + t.name + ` IN SHARE UPDATE EXCLUSIVE MODE;
+			EXCEPTION WHEN lock_not_available THEN NULL; END $$`)
+	}
+	c.exec(giveWay)
 }
 
 func (c *conn) migrateTo(schema int) {

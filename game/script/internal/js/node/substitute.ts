@@ -1,16 +1,8 @@
 // Lets a process load the code with which its node has started, also after a deploy has replaced the file.
 
 import { readFileSync, realpathSync } from 'node:fs';
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
-
-const hooks = `
-let url, source;
-export const initialize = (data) => void ({ url, source } = data);
-export const resolve = (name, context, next) => (name === url ? { url, shortCircuit: true } : next(name, context));
-export const load = (name, context, next) =>
-  name === url ? { format: 'module', source, shortCircuit: true } : next(name, context);
-`;
 
 function hasText(path: string, text: string): boolean {
   try {
@@ -20,10 +12,14 @@ function hasText(path: string, text: string): boolean {
   }
 }
 
-/** Returns a URL that imports `source` as if it were the module at `path`. Hooks cost a thread, so they come last. */
+/** Returns a URL that imports `source` as if it were the module at `path`. It adds hooks only if the file differs. */
 export function urlOf(path: string, source: string): string {
   if (hasText(path, source)) return pathToFileURL(realpathSync(path)).href;
   const url = pathToFileURL(path).href;
-  register(`data:text/javascript,${encodeURIComponent(hooks)}`, { data: { url, source } });
+  registerHooks({
+    resolve: (name, context, next) => (name === url ? { url, shortCircuit: true } : next(name, context)),
+    load: (name, context, next) =>
+      name === url ? { format: 'module', source, shortCircuit: true } : next(name, context),
+  });
   return url;
 }

@@ -68,15 +68,18 @@ func (o *options) chooseData(cfg *cluster.Config) (feature string) {
 	return feature
 }
 
-// parseServe parses the arguments of serve. A tool also takes the folder of a built game, and then serves that.
+// parseServe parses the arguments of serve. A tool serves the built game that it is given, or that it finds.
 func (c *Call) parseServe() (done bool, err error) {
 	if c.program.Tool == nil {
 		_, err := c.Parse(0, 0)
 		return false, err
 	}
 	args, err := c.Parse(0, -1)
-	if err != nil || len(args) == 0 {
+	if err != nil {
 		return false, err
+	}
+	if len(args) == 0 {
+		return c.delegate("")
 	}
 	if info, err := os.Stat(args[0]); err != nil || !info.IsDir() {
 		return false, fmt.Errorf("too many arguments: %s (the only one is DIR, and there is no such folder; "+

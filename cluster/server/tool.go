@@ -9,7 +9,7 @@ import (
 // Tool lets the commands bots, types and replay work on the source of a game. The overtime command implements it, so
 // that games do not link the code that drives the compiler. Games have no need for it.
 type Tool interface {
-	// Find returns the folder of the game in the current folder, or "" if there is none.
+	// Find returns the folder of the game in the current folder, or "" if there is none. For serve, it is a built game.
 	Find(c *Call) string
 
 	// Delegate builds the game in dir and runs the call's command with it. If optional names a game that is not in dir,

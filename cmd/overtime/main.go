@@ -13,7 +13,6 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/develop"
-	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 )
 
 // built is the version that the linker was given, if any: -X main.built=...
@@ -30,12 +29,14 @@ func main() {
 
 // chooseProgram returns the overtime command, or the program of a game in TypeScript that this process stands in for.
 func chooseProgram() (*server.Program, error) {
-	switch args := os.Args[1:]; {
+	switch args, dir := os.Args[1:], builtFolder(); {
 	case len(args) >= 6 && args[0] == develop.ScriptCommand:
 		os.Args = slices.Concat(os.Args[:1], args[6:])
 		return developedProgram(args[1], args[2], args[3], args[4], args[5])
-	case len(args) > 0 && slices.Contains(builtCommands, args[0]) && scripted.IsBuilt("."):
-		return builtProgram(args[0])
+	case dir != "" && lacksCommand(args):
+		os.Args = slices.Insert(os.Args, 1, "serve")
+	case dir != "" && slices.Contains(builtCommands, args[0]):
+		return builtProgram(dir, args[0])
 	}
 	return overtime(), nil
 }

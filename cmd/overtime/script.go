@@ -115,23 +115,6 @@ func runWith(c *server.Call, g *scripted.Game) error {
 	return nil
 }
 
-// builtCommands are those that work on the game in a built folder when they are run there, as in its image.
-var builtCommands = []string{"health", "bots", "replay", "check-matches", "migrate", "backup", "verify", "restore"}
-
-// builtProgram returns the program for one of builtCommands. The game's processes end with this one.
-func builtProgram(command string) (*server.Program, error) {
-	p := &server.Program{Name: "overtime"}
-	if command != "health" { // which runs every few seconds
-		g, err := scripted.Open(".", scripted.Options{Log: warnings(), Stderr: os.Stderr, LogicOnly: true})
-		if err != nil {
-			return nil, err
-		}
-		p.Config = g.Config
-	}
-	p.Config.Version = built
-	return p, nil
-}
-
 // developedProgram returns the program of a process that package develop has started, for the game in the folder
 // source that it has compiled to dir. No other process of this command has the tools of overtime dev. The game's
 // processes end with this one.

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -176,6 +177,36 @@ func TestScriptServesOnlyThePage(t *testing.T) {
 	if err := n.Terminate(); err != nil || n.State().ExitCode() != exitDone {
 		t.Errorf("after SIGTERM: %v, %v", err, n.State())
 	}
+}
+
+// The command in a built folder takes the arguments of a game's program in Go, also through a link. So does another
+// copy of the command that runs in that folder.
+func TestBuiltFolderIsTheGamesProgram(t *testing.T) {
+	if testing.Short() || runtime.GOOS != "linux" {
+		t.Skip("takes seconds, and only Linux puts the command into the folder: make test-long")
+	}
+	dir := guessFolder(t)
+	runIn(t, dir, exitDone, "dist", "build")
+	dist, link := filepath.Join(dir, "dist"), filepath.Join(t.TempDir(), "mygame")
+	if err := os.Symlink(filepath.Join(dist, "overtime"), link); err != nil {
+		t.Fatal(err)
+	}
+	exe, _ := os.Executable()
+	for _, c := range []struct{ exe, dir, args string }{
+		{link, t.TempDir(), ""}, {link, t.TempDir(), "--bots 0"}, {link, dir, "serve dist"},
+		{exe, dist, "serve --bots 0"}, {exe, dist, "serve ."},
+	} {
+		n := startProgram(t, c.exe, "", nil, nil, func(cmd *exec.Cmd) {
+			cmd.Env = append(os.Environ(), "OVERTIME_LISTEN="+cmd.Args[3], "OVERTIME_ADMIN="+cmd.Args[5])
+			cmd.Args, cmd.Dir = append(cmd.Args[:1], strings.Fields(c.args)...), c.dir
+		})
+		within(t, "the node is ready", func() bool { return n.ready() > 0 })
+		if status, _ := get(t, "http://"+n.player+"/v1/types/guess"); status != http.StatusOK {
+			t.Errorf("%+v: the game's types have status %d", c, status)
+		}
+		n.Stop(patience)
+	}
+	runIn(t, dist, exitDone, "check-matches", "--help")
 }
 
 func TestScriptMistakesOfUse(t *testing.T) {

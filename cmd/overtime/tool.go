@@ -15,6 +15,9 @@ import (
 type tool struct{}
 
 func (tool) Find(c *server.Call) string {
+	if c.Flags.Name() == "serve" {
+		return builtFolder()
+	}
 	wd, err := os.Getwd()
 	if err != nil {
 		return ""

@@ -47,6 +47,17 @@ export function findProgram() {
 }
 
 /**
+ * Calls stop if a package manager's script has started this process, and has ended before it. npm passes a signal only
+ * to the script's shell, which may die without passing it on. Returns the timer.
+ * @param {() => void} stop
+ */
+function watchScript(stop) {
+  if (!process.env['npm_lifecycle_event']) return undefined;
+  const shell = process.ppid;
+  return setInterval(() => process.ppid === shell || stop(), 50);
+}
+
+/**
  * Runs the program with the standard streams of this process, which then ends with its exit code.
  * @param {readonly string[]} args
  */
@@ -58,10 +69,14 @@ export function launch(args) {
   };
   try {
     const child = spawn(findProgram(), args, { stdio: 'inherit' });
-    for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
+    /** @param {NodeJS.Signals} signal */
+    const forward = (signal) => {
+      if (signal !== 'SIGHUP') clearInterval(watch); // a second signal would cut the drain short
       // The program ignores the duplicate of a terminal's Ctrl-C. On Windows, kill would end it without a drain.
-      process.on(signal, () => process.platform === 'win32' || child.kill(signal));
-    }
+      if (process.platform !== 'win32') child.kill(signal);
+    };
+    const watch = watchScript(() => forward('SIGTERM'));
+    for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) process.on(signal, forward);
     child.on('error', fail);
     child.on('exit', (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code));
   } catch (error) {

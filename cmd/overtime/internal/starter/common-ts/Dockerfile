@@ -1,14 +1,13 @@
 # docker build -t mygame .
 # docker run -p 8080:8080 -v mygame-data:/data mygame
-FROM node:26-slim AS base
-
-FROM base AS build
+# Both stages need the same major version of Node.js. The first has the compilers that install scripts may call.
+FROM node:26 AS build
 WORKDIR /src
 COPY . .
-RUN npm install --ignore-scripts && npm run build
+RUN npm install && npm run build
 
 # The image has Node.js and the folder dist, which includes the overtime command.
-FROM base
+FROM node:26-slim
 # The slim image has no CA certificates for the server's outgoing HTTPS, but Node.js has them.
 RUN mkdir -p /etc/ssl/certs /data && chown node:node /data \
  && node -p "tls.rootCertificates.join('\n')" > /etc/ssl/certs/ca-certificates.crt
@@ -21,4 +20,4 @@ ENV PATH=/game:$PATH PORT=8080 OVERTIME_DATA=/data
 EXPOSE 8080
 HEALTHCHECK --interval=10s --timeout=5s CMD ["/game/overtime", "health"]
 ENTRYPOINT ["/game/overtime"]
-CMD ["serve", "."]
+CMD ["serve"]

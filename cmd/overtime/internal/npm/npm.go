@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -128,6 +129,11 @@ func (p Packer) main(ctx context.Context) (files, error) {
 	for name, text := range library { // for tsc and editors: a build takes the library from the program
 		f[name] = append([]byte(unchecked), relativeImport.ReplaceAll(text, []byte("$1.js'"))...)
 	}
+	chart, err := p.read("cluster", "helm/*.*", "helm/templates/*")
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(f, chart)
 	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
 	if err == nil {

@@ -1,5 +1,5 @@
 image:
-  # Your game's image. Its entry point must be a program that calls server.Main. Required.
+  # Your game's image. Its entry point must be the game's program, as in the Dockerfile from overtime new. Required.
   repository: ""
   # Required. Use a new tag for each build: only a changed tag starts a rolling upgrade.
   tag: ""

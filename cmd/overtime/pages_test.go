@@ -377,7 +377,7 @@ func TestPageServeFlags(t *testing.T) {
 // otherFlags are flags of other programs that pages show.
 var otherFlags = []string{"from-file", "grep", "no-deploy", "copy-config", "ha", "headless",
 	"import", "server-side", "field-manager", "size", "reuse-values", "reset-then-reuse-values",
-	"save-optional", "ignore-scripts", "host", "dry-run", "trust"}
+	"save-optional", "ignore-scripts", "host", "dry-run", "trust", "include", "save-exact", "wait"}
 
 func TestPageCommands(t *testing.T) {
 	known, variables := map[string][]string{"help": nil, "version": nil}, []string{"OVERTIME_ADMIN_KEY", "OVERTIME_ADMIN_READ_KEY"}

@@ -1,4 +1,5 @@
-// Package helm tests the chart in cluster/helm. make helm and make helm-install provide the programs that it runs.
+// Package helm tests the chart in cluster/helm, and the manual's other recipes for a deploy. make helm and
+// make helm-install provide the programs that it runs.
 package helm
 
 import (
@@ -70,6 +71,10 @@ type object struct {
 }
 
 type pod struct {
+	SecurityContext struct {
+		RunAsUser int `yaml:"runAsUser"`
+	} `yaml:"securityContext"`
+
 	Grace      int `yaml:"terminationGracePeriodSeconds"`
 	Containers []struct {
 		Image string
@@ -123,6 +128,7 @@ type probe struct {
 		Path string
 		Port any
 	} `yaml:"httpGet"`
+	InitialDelay int `yaml:"initialDelaySeconds"`
 }
 
 // command prepares a program that sees no cluster but the one in kubeconfig.
@@ -177,6 +183,11 @@ func variants(t *testing.T) map[string][]string {
 
 // render returns the objects of the release mygame by kind and name.
 func render(t *testing.T, values ...string) map[string]object {
+	t.Helper()
+	return renderChart(t, chart, values...)
+}
+
+func renderChart(t *testing.T, chart string, values ...string) map[string]object {
 	t.Helper()
 	args := append([]string{"template", "mygame", chart, "--kube-version", "1.30.0"}, values...)
 	objects := map[string]object{}

@@ -51,6 +51,7 @@ func (n *Node) entriesRefused() map[string]uint64 {
 func (n *Node) troubles() map[string]uint64 {
 	all := n.entriesRefused()
 	all["replay losses"] = n.replays.Losses()
+	all["joins"] = n.edge.Stats().Joined.Load() // to compare refusals with
 	for game, s := range n.stats {
 		all["panics of "+game], all["failures of "+game] = s.Panics.Load(), s.Failed.Load()
 		all["failed steps of "+game] = s.FailedSteps.Load()

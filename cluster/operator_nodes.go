@@ -169,9 +169,10 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		add("players", "%s", text)
 		list[len(list)-1].Key, list[len(list)-1].Line = "full "+region, true
 	}
+	joins := n.recent.Growth("joins", n.edge.Stats().Joined.Load())
 	for name, total := range n.entriesRefused() {
 		reason, count := lockout.Reason(name), n.recent.Growth(name, total)
-		if count == 0 {
+		if !reason.IsProblem(count, joins) {
 			continue
 		}
 		add("players", "%s", refusalsText(reason, count))

@@ -36,6 +36,7 @@ const (
 	RateLimited     Reason = "rate-limited"
 	Origin          Reason = "origin"
 	Token           Reason = "token"
+	TokenExpired    Reason = "token-expired"
 	Deleting        Reason = "deleting"
 	Unavailable     Reason = "unavailable"
 )
@@ -58,9 +59,24 @@ var Advice = map[Reason]string{
 	UnknownGame:     "this server does not have their game or queue",
 	RateLimited:     "they have exceeded a rate limit; behind a proxy, check --proxies",
 	Origin:          "the origin of their page is not in --origins",
-	Token:           "their tokens are expired or have a wrong signature; check the signing keys and the clocks",
+	Token:           "their tokens are malformed or have a wrong signature; if many are, check the signing keys",
+	TokenExpired:    "their tokens had expired; check the clocks, and how long clients take to connect",
 	Deleting:        "they have deleted their data, and OnDelete has not succeeded yet",
 	Unavailable:     "a node, the lobby, the store, a sign-in provider or OnAuth did not answer",
+}
+
+// Some tokens expire on any server, for example in a tab that was left open.
+const (
+	usualExpiries     = 10
+	usualExpiredShare = 0.05 // of the joins, as in alerts.yml
+)
+
+// IsProblem reports whether a number of recent refusals needs an operator's attention, given the recent joins.
+func (r Reason) IsProblem(count, joins uint64) bool {
+	if r == TokenExpired {
+		return count > usualExpiries && float64(count) > usualExpiredShare*float64(joins)
+	}
+	return count > 0
 }
 
 type marked struct {
@@ -112,7 +128,7 @@ var OfHandshake = map[string]Reason{
 	netcode.ErrFailed.Error(): WorldFailed, netcode.ErrUnloadable.Error(): Unloadable,
 	"full": ServerFull, "connections": ServerFull, "match is full": MatchFull, "the match takes nobody new": MatchLocked,
 	"version": Outdated, "client outdated": Outdated, "client supports only 32 kinds": Outdated,
-	"entries": RateLimited, "origin": Origin, "token expired": Token, "token wrong": Token,
+	"entries": RateLimited, "origin": Origin, "token expired": TokenExpired, "token wrong": Token,
 	netcode.ErrBusy.Error(): Unavailable, "too many questions": Unavailable, "match is busy": Unavailable,
 	"passed on too often": Unavailable, "draining": Unavailable,
 }

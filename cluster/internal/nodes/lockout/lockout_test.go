@@ -74,3 +74,19 @@ func TestWindowForgets(t *testing.T) {
 		}
 	}
 }
+
+func TestAFewExpiredTokensAreNoProblem(t *testing.T) {
+	expired := OfHandshake["token expired"]
+	for _, c := range []struct {
+		reason       Reason
+		count, joins uint64
+		want         bool
+	}{
+		{expired, 2, 0, false}, {expired, 20, 1000, false}, {expired, 20, 100, true},
+		{Token, 1, 1000, true}, {Token, 0, 0, false},
+	} {
+		if got := c.reason.IsProblem(c.count, c.joins); got != c.want {
+			t.Errorf("%d of %s beside %d joins: %t", c.count, c.reason, c.joins, got)
+		}
+	}
+}

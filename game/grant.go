@@ -39,6 +39,10 @@ type GrantKind struct {
 	// Example is JSON with all fields of the data, for the admin console. It may be nil.
 	Example []byte
 
+	// Choices has the strings that parts of the data can be, for the admin console. A key is a path such as
+	// ".items[].slot", or "" for the data itself. It may be nil.
+	Choices map[string][]string
+
 	// Check returns what is wrong with data from the admin API. It must be a pure function, and may be nil.
 	Check func(data []byte) error
 }

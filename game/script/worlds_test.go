@@ -149,6 +149,9 @@ func TestSeveralGames(t *testing.T) {
 		if len(c.Grants) != 1 || c.Grants[0].To != "ada" {
 			t.Errorf("the last command of a leaver has sent %s", c.Grants)
 		}
+		if kind := defs[0].Grants[0]; len(kind.Choices[".kind"]) < 2 || kind.Check(kind.Example) != nil {
+			t.Errorf("operators get the choices %q and the example %s", kind.Choices, kind.Example)
+		}
 		const unknown = `{"kind":"wand"}`
 		if defs[0].Grants[0].Check([]byte(unknown)) == nil || town.Give(3, "parcel", json.RawMessage(unknown)) == nil {
 			t.Errorf("%s is accepted", unknown)

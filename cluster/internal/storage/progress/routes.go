@@ -71,7 +71,7 @@ type playerRecord struct {
 // getPlayer includes what running matches have not written yet.
 func (s *Service) getPlayer(c *admin.Call, in playerPath) (out playerRecord, err error) {
 	if out, err = s.playerRecord(c, in.ID, true); err == nil {
-		out.Grants, err = s.listGrants(c, s.players.Owner(in.ID), s.DB.Store.GrantsOf)
+		out.Grants, err = s.waitingGrants(c, s.players.Owner(in.ID))
 	}
 	if err == nil {
 		out.Delivered, err = s.listGrants(c, s.players.Owner(in.ID), s.DB.Store.DeliveredTo)

@@ -114,6 +114,27 @@ type grantRecord struct {
 	Sent time.Time       `json:"sent"`
 
 	Delivered time.Time `json:"delivered,omitzero" doc:"when a save with its effect was stored"`
+	Declined  string    `json:"declined,omitempty" doc:"why a waiting grant was last not accepted"`
+}
+
+func (s *Service) waitingGrants(ctx context.Context, player string) ([]grantRecord, error) {
+	list, err := s.listGrants(ctx, player, s.DB.Store.GrantsOf)
+	if err != nil || len(list) == 0 {
+		return list, err
+	}
+	var reasons map[int64]string
+	err = s.DB.Read(ctx, func(ctx context.Context) (err error) {
+		reasons, err = s.DB.Store.Declines(ctx, player)
+		return err
+	})
+	for i, g := range list {
+		id, _ := strconv.ParseInt(g.ID, 10, 64) // listGrants has formatted it
+		list[i].Declined = reasons[id]
+		if _, save := s.Grants.Kind(g.Kind); save == "" {
+			list[i].Declined = "no game of this version accepts its kind"
+		}
+	}
+	return list, err
 }
 
 func (s *Service) listGrants(ctx context.Context, player string,
@@ -125,8 +146,8 @@ func (s *Service) listGrants(ctx context.Context, player string,
 	})
 	list := []grantRecord{}
 	for _, g := range found {
-		list = append(list,
-			grantRecord{strconv.FormatInt(g.ID, 10), g.Kind, g.Game, recordOf(g.Data).JSON, g.Sent, g.Delivered})
+		list = append(list, grantRecord{ID: strconv.FormatInt(g.ID, 10), Kind: g.Kind, Save: g.Game,
+			Data: recordOf(g.Data).JSON, Sent: g.Sent, Delivered: g.Delivered})
 	}
 	return list, err
 }
@@ -136,6 +157,8 @@ type grantKindRecord struct {
 	Save    string          `json:"save" doc:"name of the save that gets it"`
 	Games   []string        `json:"games" doc:"that accept it"`
 	Example json.RawMessage `json:"example,omitempty" doc:"data with all fields"`
+
+	Choices map[string][]string `json:"choices,omitempty" doc:"values of enums, by a path such as .items[].slot"`
 }
 
 type grantKindList struct {
@@ -150,8 +173,8 @@ func (s *Service) listGrantKinds(*admin.Call, struct{}) (grantKindList, error) {
 				return strings.Compare(x.Kind, name)
 			})
 			if !found {
-				example := recordOf(kind.Example).JSON
-				list = slices.Insert(list, k, grantKindRecord{kind.Name, host.SaveName(def), nil, example})
+				list = slices.Insert(list, k, grantKindRecord{Kind: kind.Name, Save: host.SaveName(def),
+					Example: recordOf(kind.Example).JSON, Choices: kind.Choices})
 			}
 			list[k].Games = append(list[k].Games, def.Name)
 		}

@@ -42,6 +42,7 @@ func (c *conn) deletePlayer(ids []string) (deleted []string) {
 	deleted = slices.Sorted(maps.Keys(all))
 	c.copyRoundsToAccount(deleted)
 	for _, id := range deleted {
+		c.forgetDeclines(id)
 		c.exec(dropGrants+`player = $2`, now(), id)
 		c.deleteRows(id)
 		c.deleteDiagnosed(id, math.MaxInt64)

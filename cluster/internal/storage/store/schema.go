@@ -155,6 +155,7 @@ var migrations = []string{`
 	CREATE INDEX overtime_failed_rounds_due ON overtime_failed_rounds (due);
 	ALTER TABLE overtime_players ADD COLUMN known_as TEXT NOT NULL DEFAULT '';
 	ALTER TABLE overtime_players ADD COLUMN seatless BIGINT NOT NULL DEFAULT 0;
+	ALTER TABLE overtime_grants ADD COLUMN declined TEXT NOT NULL DEFAULT '';
 	CREATE TABLE overtime_game_ids (game TEXT PRIMARY KEY, by_guest BIGINT NOT NULL)`,
 }
 
@@ -182,7 +183,7 @@ var tables = []table{
 	{"overtime_changes", 4, "match_id, tick, data"},
 	{"overtime_history", 4, "match_id, revision, data"},
 	{"overtime_grants", 5, "id, player, game, kind, data, digest, refusal, sent, settled, lease, rival, " +
-		"refusal_code, note, game_versions, backlog, refused_epoch"},
+		"refusal_code, note, game_versions, backlog, refused_epoch, declined"},
 	{"overtime_deletions", 5, "id, players, deleted, due, any_node"},
 	{"overtime_rating_changes", 6, "hash, round, reason, old_rating, new_rating, applied, match_id, player_hash, " +
 		"player, queue, side, change"},

@@ -28,6 +28,13 @@ func (g *Game) Enums() map[string][]string {
 	return e
 }
 
+// EnumsOf returns the values of the enums in a type, as game.GrantKind.Choices has them.
+func EnumsOf(t *copying.Type) map[string][]string {
+	e := enums{}
+	e.add("", t)
+	return e
+}
+
 type enums map[string][]string
 
 func (e enums) add(path string, t *copying.Type) {

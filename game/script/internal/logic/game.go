@@ -96,15 +96,16 @@ func Game(declared *declaration.Game, newTenant func() Tenant) game.Def {
 	}
 	def := structs.Dynamic(rules)
 	for i := range def.Grants {
-		p.refineCheck(&def.Grants[i])
+		p.refineKind(&def.Grants[i])
 	}
 	return def
 }
 
-// refineCheck makes a kind of grant refuse data that has its Go type, but not the type that the game has declared.
-func (p *program) refineCheck(kind *game.GrantKind) {
+// refineKind gives a kind of grant what the type that the game has declared says beyond its Go type.
+func (p *program) refineKind(kind *game.GrantKind) {
 	receives := func(h declaration.Handler) bool { return h.Role == dynamic.Receive && h.Name == kind.Name }
 	t, check := p.Handlers[slices.IndexFunc(p.Handlers, receives)].Argument, kind.Check
+	kind.Choices = declaration.EnumsOf(t)
 	kind.Check = func(data []byte) error {
 		value := t.New()
 		return cmp.Or(check(data), json.Unmarshal(data, t.Value(value).Addr().Interface()), t.Check(value))

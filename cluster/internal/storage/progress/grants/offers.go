@@ -334,12 +334,16 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 			return err
 		})
 	}
+	reasons := map[int64]string{}
 	for k, reply := range replies {
 		select {
 		case r := <-reply:
 			if r.Err != nil {
 				out.declined = append(out.declined, grants[k].ID)
 				s.declined.Add(1)
+				if r.Tick != 0 && !errors.Is(r.Err, loop.ErrBusy) { // else the match has not looked at it
+					reasons[grants[k].ID] = r.Err.Error()
+				}
 				continue
 			}
 			out.accepted = append(out.accepted, grants[k].ID)
@@ -347,6 +351,11 @@ func (s *Service) offerInOneTick(ctx context.Context, out *offered, ids []int64)
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+	}
+	if len(reasons) > 0 {
+		_ = s.db.Attempt(ctx, database.Timeout, func(ctx context.Context) error { // the next offer tries again
+			return s.db.Store.NoteDeclines(ctx, out.seat.player, reasons)
+		})
 	}
 	return err
 }

@@ -509,3 +509,15 @@ func ownerInfo(w *fairWorld, match string) *loop.Info {
 	w.T.Fatalf("%s does not run", match)
 	return nil
 }
+
+func TestSimSupportSeesWhyAGrantWaits(t *testing.T) {
+	onFairs(t, nil, func(w *fairWorld) {
+		p, v := w.Stay("ga", "fair", "north")
+		askFair(w, v, fillBags, true)
+		w.wantAnswer("POST /v1/players/ga/grants", "a", `{"kind":"token","data":1}`, 201)
+		time.Sleep(2 * time.Second)
+		w.leave(p)
+		w.wantAnswer("GET /v1/players/ga", "", "", 200, `"declined":"the bag is full"`)
+		w.wantAnswer("GET /v1/audit?player=ga", "", "", 200, `"operation":"sendGrant"`, `"reason":"a test"`)
+	})
+}

@@ -61,6 +61,10 @@ func TestOperatorControlsAMatch(t *testing.T) {
 	if err := <-a.End; err == nil || !strings.Contains(err.Error(), "too good") {
 		t.Errorf("the player was told %v", err)
 	}
+	nodetest.Eventually(t, "the kick is listed", func() bool { return fmt.Sprint(show(t, n, id).Kicked) == "[a]" })
+	wantStatus(t, nodetest.Do(t, "POST", base+"/"+id+"/lift-kick", `{"player":"a"}`), 202)
+	nodetest.Eventually(t, "the kick is lifted", func() bool { return len(show(t, n, id).Kicked) == 0 })
+	enter(t, n, id, "a")
 	wantStatus(t, nodetest.Do(t, "POST", base+"/"+id+"/admin", `[1]`), 202)
 	nodetest.WantProblem(t, nodetest.Do(t, "POST", base+"/"+id+"/admin", `"`+strings.Repeat("x", 70_000)+`"`), 413)
 	var m vocab.Match

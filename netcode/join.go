@@ -75,6 +75,7 @@ var refusals = map[string]string{
 	tooManyKinds:                     "this game needs a newer client: update the game or reload the page",
 	worldFailed:                      loop.FailedText,
 	outdated:                         schema.OutdatedText,
+	removedFromWorld:                 "you were removed from this world, and can return within an hour",
 	tokenExpired:                     "your reservation has expired: join again",
 	tokenWrong:                       "the player token is not valid on this server: join again",
 	"resume " + tokenExpired:         "you were disconnected for too long: join again",
@@ -101,6 +102,8 @@ const (
 	tooManyKinds = "client supports only 32 kinds"
 	worldFailed  = "world failed"
 	outdated     = "client outdated"
+
+	removedFromWorld = "removed from this world"
 )
 
 // tokenProblem names what is wrong with a token without saying more than the client knows already.

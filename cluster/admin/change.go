@@ -26,6 +26,8 @@ type Change struct {
 	Role string
 	From string // the client's address
 
+	Console bool // the console has sent it, and so a person, even with a shared key
+
 	Operation string // its id
 	Path      string
 	Match     string   // that it concerns, if any
@@ -48,6 +50,7 @@ const (
 func (s *Server) newChange(r *http.Request, route *Route, id string, who *caller) *Change {
 	c := &Change{ID: rand.Text(), Time: time.Now(), From: r.RemoteAddr, Operation: route.name}
 	c.Who, c.Role = who.names()
+	c.Console = r.Header.Get("Overtime-Console") != ""
 	c.Path = fmt.Sprintf("%.*s", maxPath, s.censor(who.key, r.URL.Path))
 	c.Reason = fmt.Sprintf("%.*s", maxReason, s.censor(who.key, reasonOf(r)))
 	if s.censor(who.key, id) == id {

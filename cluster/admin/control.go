@@ -17,6 +17,15 @@ type kickSpec struct {
 	Reason string `json:"reason" max:"100" doc:"shown to the player"`
 }
 
+type liftKickIn struct {
+	ID   string       `path:"id" min:"1" max:"64" doc:"match id"`
+	Body liftKickSpec `body:"required"`
+}
+
+type liftKickSpec struct {
+	Player string `json:"player" need:"yes" min:"1" max:"64" doc:"player id"`
+}
+
 type pauseIn struct {
 	ID   string    `path:"id" min:"1" max:"64" doc:"match id"`
 	Body pauseSpec `body:"required"`
@@ -55,6 +64,9 @@ func (s *Server) operateRoutes() []Route {
 	return []Route{
 		Op("kickPlayer", "POST /v1/matches/{id}/kick", http.StatusAccepted, "Kick a player at the next tick", s.kick).
 			Fails(vocab.ErrNotFound, vocab.ErrNoPlayer, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable).At(n.Owner),
+		Op("liftKick", "POST /v1/matches/{id}/lift-kick", http.StatusAccepted, "Let a kicked player join again",
+			s.liftKick).
+			Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable).At(n.Owner),
 		Op("pauseMatch", "POST /v1/matches/{id}/pause", http.StatusAccepted, "Pause or resume a match at the next tick",
 			s.pause).
 			Fails(vocab.ErrNotFound, vocab.ErrOver, vocab.ErrBusy, vocab.ErrUnreachable).At(n.Owner),
@@ -69,6 +81,10 @@ func (s *Server) operateRoutes() []Route {
 
 func (s *Server) kick(c *Call, in kickIn) (Nothing, error) {
 	return Nothing{}, s.cfg.Node.Kick(c, in.ID, in.Body.Player, in.Body.Reason)
+}
+
+func (s *Server) liftKick(c *Call, in liftKickIn) (Nothing, error) {
+	return Nothing{}, s.cfg.Node.LiftKick(c, in.ID, in.Body.Player)
 }
 
 func (s *Server) pause(c *Call, in pauseIn) (Nothing, error) {

@@ -24,6 +24,7 @@ func TestControl(t *testing.T) {
 		{"/v1/matches/m1/kick", `{"reason":"x"}`, 400, "invalid"},
 		{"/v1/matches/m2/kick", `{"player":"p1"}`, 409, "match-over"},
 		{"/v1/matches/m3/kick", `{"player":"p1"}`, 404, "not-found"},
+		{"/v1/matches/m1/lift-kick", `{"player":"p1"}`, 202, "lift p1"},
 		{"/v1/matches/m1/pause", `{"paused":true}`, 202, "pause true"},
 		{"/v1/matches/m1/pause", `{"paused":false}`, 202, "pause false"},
 		{"/v1/matches/m1/pause", `{}`, 400, "invalid"},

@@ -128,6 +128,11 @@ func (f *fakeNode) Kick(_ context.Context, match, player, reason string) error {
 	return f.here(match)
 }
 
+func (f *fakeNode) LiftKick(_ context.Context, match, player string) error {
+	f.note("lift " + player)
+	return f.here(match)
+}
+
 func (f *fakeNode) Pause(_ context.Context, match string, on bool) error {
 	f.note(fmt.Sprint("pause ", on))
 	return f.here(match)

@@ -37,7 +37,7 @@ var operations = [...][]string{
 		listQueues listTickets explainTicket findPlayers getPlayer getPlayerDiagnostics getBoard listGrantKinds
 		listReports getReport listBans`),
 	RoleModerator: strings.Fields(`reviewReport closeReport reopenReport watchMatch createReplayLink
-		kickPlayer banPlayer unbanPlayer annulPlayer`),
+		kickPlayer liftKick banPlayer unbanPlayer annulPlayer`),
 	RoleSupport: strings.Fields(`sendGrant cancelGrant correctSave annulMatch sendMessage listAudit`),
 	RoleAdmin: strings.Fields(`createMatch deleteMatch pauseMatch endMatch sendEvent signTokens getMatchState
 		deleteReplay createTicket getTicket deleteTicket acceptTicket declineTicket deletePlayer

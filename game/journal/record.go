@@ -202,6 +202,8 @@ const (
 	// EventThrottle says that Player's commands may not publish in this tick. With Player 0, the match may not publish
 	// to the topic in Data.
 	EventThrottle
+
+	EventPardon // by an operator: the kicked player whose id is in Data may join again
 )
 
 // Event is one event of a tick as it is journaled.

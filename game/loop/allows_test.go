@@ -14,7 +14,7 @@ var lastKinds = map[journal.Format]journal.EventKind{
 	journal.Format4: journal.EventStored, journal.Format5: journal.EventRevived, journal.Format6: journal.EventClock,
 	journal.Format7: journal.EventClock, journal.Format8: journal.EventMinClient,
 	journal.Format9: journal.EventMinClient, journal.Format10: journal.EventTurnedAway,
-	journal.Format11: journal.EventOversized, journal.Format12: journal.EventThrottle,
+	journal.Format11: journal.EventOversized, journal.Format12: journal.EventPardon,
 }
 
 func TestReleasedFormatsAllowNoLaterEvents(t *testing.T) {

@@ -1,10 +1,6 @@
 package loop
 
-import (
-	"slices"
-
-	"github.com/overtime-server/overtime/game/journal"
-)
+import "github.com/overtime-server/overtime/game/journal"
 
 // The round of a world may never end, so the world has to forget who has left it. That takes journal.Format6, to
 // which a node raises every match that it continues.
@@ -53,5 +49,5 @@ func (c *Core) noteForget(id string) {
 		p.Forget(id)
 	}
 	c.cur.contest.Forget(id)
-	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
+	c.unban(id)
 }

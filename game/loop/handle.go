@@ -87,6 +87,12 @@ func (m *Match) Kick(id, why string) error {
 	return m.put(item{kind: itemKick, id: id, data: []byte(why)})
 }
 
+// Pardon lets a kicked player join again from the next tick. It does nothing unless the match's format allows
+// journal.EventPardon. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
+func (m *Match) Pardon(id string) error {
+	return m.put(item{kind: itemPardon, data: []byte(id)})
+}
+
 // Remove is Kick, except that the player may join again. Any goroutine.
 func (m *Match) Remove(id, why string) error {
 	return m.put(item{kind: itemRemove, id: id, data: []byte(why)})

@@ -179,6 +179,9 @@ func (c *Core) event(e *journal.Event) error {
 	case journal.EventThrottle:
 		c.noteThrottle(e)
 		return nil
+	case journal.EventPardon:
+		c.unban(string(e.Data))
+		return nil
 	case journal.EventClock:
 		return c.noteClock(e)
 	case journal.EventForget:

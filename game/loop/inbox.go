@@ -76,6 +76,7 @@ const (
 	itemReserve    // data is the list
 	itemTurnedAway // id says who
 	itemRename     // likewise; data is the name
+	itemPardon     // data is the id
 )
 
 // item is one thing that somebody left for a match.
@@ -120,7 +121,7 @@ func (it *item) journaled() bool {
 		itemSay, itemStored, itemExpect, itemOwner, itemCallAnswer, itemSpooled, itemInvoke, itemOffer, itemSettle,
 		itemArrive, itemRevoke, itemYield, itemRenew, itemForfeit,
 		itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
-		itemRename:
+		itemRename, itemPardon:
 		return true
 	}
 	return false

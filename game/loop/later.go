@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
@@ -58,10 +59,23 @@ func (c *Core) ban(number uint32) {
 	c.later.banned = append(c.later.banned, p.who.ID)
 }
 
+// unban lets a kicked player in again.
+func (c *Core) unban(id string) {
+	c.later.banned = slices.DeleteFunc(c.later.banned, func(other string) bool { return other == id })
+}
+
+// pardonEvery is the time between two pardons, in seconds.
+const pardonEvery = 3600
+
+// PardonIn returns the time after which a world lets its kicked players in again, unless it sleeps before.
+func (i *Info) PardonIn() time.Duration {
+	return time.Duration(pardonEvery-i.Tick/uint32(max(1, i.Hz))%pardonEvery) * time.Second
+}
+
 // pardon lets the kicked players of a world back in, once an hour and when it sleeps. It never ends, and so would keep
 // them out for ever.
 func (c *Core) pardon() {
-	if c.head.World && c.tick%(3600*uint32(c.head.Hz)) == 0 {
+	if c.head.World && c.tick%(pardonEvery*uint32(c.head.Hz)) == 0 {
 		c.later.banned = nil
 	}
 }

@@ -168,7 +168,7 @@ func (m *Match) changed(rec *journal.Record) bool {
 		switch rec.Events[i].Kind {
 		case game.EventJoin, game.EventDrop, game.EventReturn, journal.EventStored,
 			journal.EventOffer, journal.EventSettle, journal.EventSync, journal.EventForget, journal.EventExpect,
-			journal.EventYield, game.EventSave, journal.EventTurnedAway:
+			journal.EventYield, game.EventSave, journal.EventTurnedAway, journal.EventPardon:
 			return true
 		}
 	}

@@ -91,14 +91,23 @@ async function picture(page: Page, name: string): Promise<void> {
 }
 
 describe('the console', { concurrency: true }, () => {
-  test('the state of a match is shown to the full key only', async () => {
+  test('the state of a match is shown to the full key only', async (t) => {
     const { match_id: id } = await api<{ match_id: string }>('POST', 'matches', { game: 'tag' });
+    const { url, tokens } = await api<{ url: string; tokens: Record<string, string> }>('POST', `matches/${id}/tokens`,
+      { players: [{ id: 'keeper' }] });
+    const keeper = connect({ // a match that nobody joins ends
+      url, token: tokens['keeper']!, socket: (u, protocol) => new WebSocket(u, protocol) as unknown as SocketLike,
+    });
+    t.after(() => keeper.leave());
     for (const key of [KEY, READ_KEY]) {
       const { page } = await open(390, 844);
+      // A request for the role that gets no answer gives no rights.
+      const lost = (r: Route) => (r.request().headers()['authorization'] ? r.abort() : r.continue());
+      if (key === READ_KEY) await page.route('**/console/session', lost);
       await page.goto(server.admin);
       await enter(page, key);
       await page.getByRole('link', { name: /^Matches/ }).click();
-      await page.getByRole('link', { name: id }).click();
+      await page.locator('#match-list').getByRole('link', { name: id }).click();
       await page.locator('#panel').getByText('tick time').waitFor();
       if (key === KEY) {
         await page.locator('.state summary').click();
@@ -327,6 +336,22 @@ describe('the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
+  test('a node that has restarted is one node', async () => {
+    const { page } = await open(390, 844);
+    const node = (id: string, state: NodeInfo['state'], url: string): NodeInfo =>
+      ({ id, state, region: '', public_url: url, version: '1', matches: 0, players: 0, load: 0 });
+    let nodes = [node('nfirst', 'ready', ''), node('ncrash', 'dead', 'ws://b')];
+    await page.route('**/v1/nodes?*', (r) => r.fulfill({ json: { nodes } }));
+    await page.goto(server.admin);
+    await enter(page, KEY);
+    await page.getByText('Node ncrash is unreachable').waitFor();
+    nodes = [node('nsecond', 'ready', ''), node('nheir', 'ready', 'ws://b')];
+    await page.locator('.node', { hasText: 'nsecond' }).waitFor();
+    assert.equal(await page.locator('.node').count(), 2);
+    assert.equal(await page.getByText('unreachable').count(), 0);
+    await page.close();
+  });
+
   test('a large cluster in trouble', async () => {
     const node = (id: string, state: NodeInfo['state']): NodeInfo => ({ id, state, region: 'eu', public_url: '', version: '1', matches: 500, players: 4000, load: 0.5 });
     const match = (i: number): Match => ({
@@ -480,6 +505,8 @@ describe('support in the console', { concurrency: true }, () => {
     const waiting = panel.getByRole('region', { name: 'Waiting grants' });
     const shield = waiting.locator('.grant', { hasText: 'shield' });
     await shows(shield, 'Serial', ODD);
+    await shield.getByText('Not accepted: the barn is full').waitFor();
+    await panel.getByRole('region', { name: 'Audit trail' }).getByText('lost shield').waitFor();
     await shows(panel.getByRole('region', { name: 'Delivered grants' }), 'Name', 'sword');
     await picture(page, 'player');
     await shield.getByRole('button', { name: 'Cancel' }).click();
@@ -487,6 +514,52 @@ describe('support in the console', { concurrency: true }, () => {
     await waiting.waitFor({ state: 'hidden' });
     assert.match(await saveOf('ann'), /"Gold":15,/);
     assert.deepEqual(problems.filter((p) => !p.includes('ERR_FAILED')), []);
+  });
+
+  test('a kick from a world says how long it lasts, and is lifted', async () => {
+    const id = await create('pasture');
+    await visit(id, 'shepherd', 'Shepherd');
+    const wolf = await visit(id, 'wolf', 'Wolf');
+    const told = new Promise<string>((done) => wolf.on('end', (why) => done(why.text)));
+    const { page, problems, panel, dialog } = await desk(390, KEY, `#matches/${id}`);
+    await panel.getByRole('button', { name: 'Message' }).click();
+    await dialog.getByLabel('Message').fill('hello');
+    await confirm(page, 'Send', /Queued for 2 connected clients/);
+    await page.locator('.seat', { hasText: 'Wolf' }).getByRole('button', { name: 'Kick' }).click();
+    await dialog.getByText('for an hour at most').waitFor();
+    await picture(page, 'kick');
+    await confirm(page, 'Kick', /was kicked/);
+    assert.match(await told, /you can return within \d+ min/);
+    const lift = panel.getByRole('button', { name: 'Lift the kick of wolf' });
+    await lift.scrollIntoViewIfNeeded();
+    await picture(page, 'kicked');
+    await lift.click();
+    await confirm(page, 'Lift the kick', /was lifted/);
+    await lift.waitFor({ state: 'detached' });
+    await visit(id, 'wolf', 'Wolf');
+    await page.evaluate(() => { location.hash = 'audit'; });
+    await page.locator('#audit li', { hasText: id }).getByText('sendMessage').waitFor();
+    assert.deepEqual(problems, []);
+    await page.close();
+  });
+
+  test('the form of a grant has a menu for an enum', async () => {
+    await absent('eve', 'Eve');
+    const { page, problems } = await open(390, 844);
+    const choices = { '.Name': ['hoe', 'rake'] };
+    const kinds = [{ kind: 'tool', games: ['farm'], example: { Name: '', Serial: 0 }, choices }];
+    await page.route('**/v1/grant-kinds', (r) => r.fulfill({ json: { kinds } }));
+    await page.goto(`${farm.admin}/#player/eve`);
+    await enter(page, KEY);
+    await page.getByRole('button', { name: 'Send a grant' }).click();
+    const menu = page.getByRole('combobox', { name: 'Name' });
+    assert.deepEqual(await menu.locator('option').allTextContents(), ['hoe', 'rake']);
+    await menu.selectOption('rake');
+    await picture(page, 'enum');
+    await change(page, 'Send the grant', /tool was sent/, 'sendGrant', 'a rake broke');
+    await shows(page.getByRole('region', { name: 'Waiting grants' }), 'Name', 'rake');
+    assert.deepEqual(problems, []);
+    await page.close();
   });
 
   test('a save is corrected on a phone, while it changes', async () => {

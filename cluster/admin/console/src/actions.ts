@@ -12,7 +12,7 @@ import { parse, stringify } from './json.js';
 const called = (m: Match): string => `${m.world ? 'world' : 'match'} ${m.name ? `“${m.name}”` : m.match_id}`;
 
 export function drain(n: NodeInfo): void {
-  const others = feed.nodes.value?.filter((x) => x.id !== n.id && x.state === 'ready').length ?? 0;
+  const others = feed.nodes.value?.filter((x) => x.id !== n.id && x.state === 'ready' && !x.not_ready).length ?? 0;
   const fate = others > 0
     ? 'to migrate to other nodes; nobody is disconnected'
     : 'that will finish here, as no other node is ready';
@@ -147,29 +147,48 @@ export function restore(m: Match, e: HistoryEntry, done: () => void): void {
   });
 }
 
-export function tell(m: Match): void {
+/** Sends a message to a match. now returns the match as it was last seen. */
+export function tell(now: () => Match): void {
   ask({
-    title: `Send a message to ${called(m)}`,
-    text: `${count(m.players, 'player')} will see it.`,
+    title: `Send a message to ${called(now())}`,
+    text: "Players see it only if the game's client shows messages of operators.",
     verb: 'Send',
     field: { label: 'Message', hint: 'Restart in five minutes', max: 250 },
     run: async ({ order, written }) => {
-      const told = await order<{ players: number }>('POST', 'v1/messages', { match: m.match_id, text: written });
-      return `Sent to ${count(told.players, 'player')}.`;
+      await order('POST', 'v1/messages', { match: now().match_id, text: written });
+      const online = (now().roster ?? []).filter((p) => p.online && !p.bot).length;
+      return online > 0 ? `Queued for ${count(online, 'connected client')}.` : 'Queued, but nobody is connected.';
     },
   });
 }
 
+/** For how long a kick keeps a player out. */
+export const kickLasts = (m: Match): string =>
+  (m.world ? 'until the world next sleeps, and for an hour at most' : 'for the rest of the match');
+
 export function kick(m: Match, p: Participant): void {
   ask({
     title: `Kick ${p.name || p.id}?`,
-    text: `${p.name || 'The player'} (${p.id}) is removed from ${called(m)}.`,
+    text: `${p.name || 'The player'} (${p.id}) is removed from ${called(m)}. Unless you lift the kick, they stay out ` +
+      `${kickLasts(m)}.`,
     verb: 'Kick',
     final: true,
     shownReason: 100,
     run: async ({ order, reason }) => {
       await order('POST', `${matchPath(m.match_id)}/kick`, { player: p.id, reason });
       return `${p.name || p.id} was kicked.`;
+    },
+  });
+}
+
+export function liftKick(m: Match, player: string): void {
+  ask({
+    title: `Lift the kick of ${player}?`,
+    text: `They can join ${called(m)} again like anybody else. They are not told, and their seat was not kept.`,
+    verb: 'Lift the kick',
+    run: async ({ order }) => {
+      await order('POST', `${matchPath(m.match_id)}/lift-kick`, { player });
+      return `The kick of ${player} was lifted.`;
     },
   });
 }

@@ -98,6 +98,7 @@ export interface Match {
   tick_ms?: number;
   tick_max_ms?: number;
   roster?: Participant[];
+  kicked?: string[];
 }
 
 export interface MatchList {
@@ -188,12 +189,15 @@ export interface Grant {
   data?: Json;
   sent: string;
   delivered?: string;
+  declined?: string;
 }
 
 export interface GrantKind {
   kind: string;
   games: string[];
   example?: Json;
+  /** By paths such as .items[].slot. */
+  choices?: Record<string, string[]>;
 }
 
 export interface Player {
@@ -310,6 +314,7 @@ export async function call<T>(method: Method, path: string, body?: object | stri
 export async function request(method: Method, path: string, body?: string, more?: object): Promise<string> {
   // With this header, a sign-in proxy whose session has expired answers 401 instead of a redirect.
   const headers: Record<string, string> = { ...more, 'X-Requested-With': 'XMLHttpRequest' };
+  if (method !== 'GET') headers['Overtime-Console'] = '1'; // for the audit trail
   const key = sessionStorage.getItem(KEY);
   if (key !== null) headers['Authorization'] = `Bearer ${asBytes(key)}`;
   if (body !== undefined) headers['Content-Type'] = 'application/json';

@@ -36,7 +36,8 @@ function makeEntry(e: AuditEntry): Row<AuditEntry> {
 /** Some of the trail, page by page. query returns parameters of the admin API. */
 export const auditTrail = (query: () => Record<string, string>): Pager<AuditEntry> => new Pager<AuditEntry>({
   path: 'v1/audit', query, member: 'entries', key: (e) => `${e.entry_id} ${e.status} ${e.path}`, make: makeEntry,
-  none: 'No changes are recorded.', back: 'Newer', forward: 'Older',
+  none: "No changes are recorded. A backend's routine requests are only in the log.",
+  back: 'Newer', forward: 'Older',
 });
 
 const form = byId<HTMLFormElement>('audit-filter');

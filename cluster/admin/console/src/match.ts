@@ -2,7 +2,7 @@
 
 import { call, type Match, matchPath, type Participant, Refusal, type Score } from './api.js';
 import { button, count, duration, el, Facts, link, ms, type Row, Rows, since, text } from './dom.js';
-import { annul, end, kick, pause, tell } from './actions.js';
+import { annul, end, kick, kickLasts, liftKick, pause, tell } from './actions.js';
 import { offers } from './feed.js';
 import { LAG_PATH, lagHash } from './lag.js';
 import { exposed, roomCode, slow, state } from './matches.js';
@@ -57,6 +57,13 @@ function makeSeat(now: () => Match, watch: (p: Participant) => void): (first: Se
   };
 }
 
+function makeKicked(id: string, now: () => Match): Row<string> {
+  const lift = needs('liftKick', button('Lift the kick', '', () => liftKick(now(), id)));
+  lift.setAttribute('aria-label', `Lift the kick of ${id}`);
+  const name = offers('/v1/players') ? link(id, playerHash(id)) : el('b', '', id);
+  return { el: el('li', 'entry', el('div', 'who', name), lift), show: () => {} };
+}
+
 /** Who is there, the best first. */
 function seats(m: Match): Seat[] {
   const points = new Map(m.scores.filter((s) => s.id).map((s) => [s.id!, s.points]));
@@ -95,7 +102,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const go = needs('pauseMatch', button('Pause', '', () => m && pause(m)));
   const stop = button('End', 'danger', () => m && end(m));
   const history = link('History', `#worlds/${id}`);
-  const message = needs('sendMessage', button('Message', '', () => m && tell(m)));
+  const message = needs('sendMessage', button('Message', '', () => m && tell(() => m!)));
   const undo = needs('annulMatch', button('Annul', 'danger', () => annul(id)));
   const watching = watcher(id);
   const watch = needs('watchMatch', button('Watch', '', () => watching.ask()));
@@ -105,13 +112,16 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const heading = el('h3');
   const list = el('ul');
   const rows = new Rows<Seat>(list, (p) => p.id, makeSeat(() => m!, watching.ask));
+  const kickedRows = new Rows<string>(el('ul'), (player) => player, (player) => makeKicked(player, () => m!));
+  const kickedFor = el('p', 'dim');
+  const kicked = el('section', '', el('h3', '', 'Kicked'), kickedFor, kickedRows.el);
   const labels = el('p', 'labels');
   const result = el('pre');
   const gameState = stateView(id);
-  for (const e of [watch, go, message, stop, undo, history, result]) e.hidden = true;
+  for (const e of [watch, go, message, stop, undo, history, result, kicked]) e.hidden = true;
   const lag = el('span', 'dim', ' · ', link('Lag timeline', lagHash('match', id)));
   into.replaceChildren(title, el('p', '', is, lag), actions, watching.el, labels, facts.el,
-    heading, list, result, gameState.el);
+    heading, list, kicked, result, gameState.el);
   return async () => {
     lag.hidden = !offers(LAG_PATH); // diagnostics outlast the result
     undo.hidden = !offers('/v1/matches/{id}/annul') || !!m?.world; // and so do ratings
@@ -129,6 +139,9 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     if (labels.childElementCount === 0) labels.append(...Object.entries(m.labels ?? {}).map(([k, v]) => el('span', '', `${k}=${v}`)));
     describe(facts, m);
     rows.show(seats(m));
+    kickedRows.show(m.kicked ?? []);
+    text(kickedFor, `They stay out ${kickLasts(m)}.`);
+    kicked.hidden = !m.kicked;
     if (over) text(heading, m.scores.length > 0 ? m.scores.map(line).join(', ') : 'No scores');
     else text(heading, count(m.roster?.length ?? 0, 'participant'));
     const shown = m.rounds && m.rounds.length > 1 ? m.rounds : m.result;

@@ -3,16 +3,17 @@
 import { drain, undrain } from './actions.js';
 import type { Match, NodeInfo } from './api.js';
 import { button, byId, count, duration, el, kind, ms, type Row, Rows, short, text } from './dom.js';
-import { developing } from './feed.js';
 import { address, exposed, slow, state } from './matches.js';
 import { needs } from './rights.js';
 
-/** A node as it is shown. The list of the API drops those that are gone after a while; the page does not until it is told to. */
+/** A node as it is shown. The API drops a dead one after a while; the page keeps it until it is replaced or told to. */
 interface Seen extends NodeInfo {
   /** Matches that it runs, as far as the page knows them. */
   runs: readonly Match[];
   /** Since when the API does not list it, ms; undefined: it does. */
   lost?: number;
+  /** When the page first saw it, ms. */
+  found: number;
 }
 
 const seen = new Map<string, Seen>();
@@ -25,12 +26,16 @@ export function observe(list: readonly NodeInfo[], matches: readonly Match[], mi
   for (const m of matches) runs.get(m.owner)?.push(m);
   for (const n of list) {
     const why = n.not_ready ?? (missing.includes(n.id) ? 'the node did not respond with its matches' : undefined);
-    seen.set(n.id, { ...n, ...(why && { not_ready: why }), runs: runs.get(n.id) ?? [] });
+    const found = seen.get(n.id)?.found ?? now;
+    seen.set(n.id, { ...n, ...(why && { not_ready: why }), runs: runs.get(n.id) ?? [], found });
   }
   for (const [id, n] of seen) {
     if (listed.has(id)) continue;
-    if (n.state === 'left' || n.state === 'draining' || developing()) seen.delete(id);
-    else seen.set(id, { ...n, state: 'dead', lost: n.lost ?? now });
+    // Each start has a new id. So a node that has vanished without being reported dead may only have restarted.
+    const replaced = n.public_url !== '' &&
+      list.some((x) => x.public_url === n.public_url && seen.get(x.id)!.found > n.found);
+    if (n.state !== 'dead' || replaced) seen.delete(id);
+    else seen.set(id, { ...n, lost: n.lost ?? now });
   }
   return [...seen.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }

@@ -71,11 +71,15 @@ function makeGrant(g: Grant, now: () => Player): Row<Grant> {
   const cancel = needs('cancelGrant', button('Cancel', '', () => cancelGrant(now(), g)));
   cancel.setAttribute('aria-label', `Cancel grant ${g.grant_id}`);
   cancel.hidden = g.delivered !== undefined;
+  const declined = el('small', 'warn');
   return {
-    el: el('li', 'grant', el('div', 'entry', el('div', 'who', el('b', '', g.kind), about), cancel),
+    el: el('li', 'grant', el('div', 'entry', el('div', 'who', el('b', '', g.kind), about, declined), cancel),
       g.data === undefined ? '' : fields(g.data)),
-    show: () => text(about, `grant ${g.grant_id} · for the save ${g.save} · sent ${ago(g.sent)}`
-      + (g.delivered ? ` · delivered ${ago(g.delivered)}` : '')),
+    show(x) {
+      text(about, `grant ${x.grant_id} · for the save ${x.save} · sent ${ago(x.sent)}`
+        + (x.delivered ? ` · delivered ${ago(x.delivered)}` : ''));
+      text(declined, x.declined ? `Not accepted: ${x.declined}` : '');
+    },
   };
 }
 

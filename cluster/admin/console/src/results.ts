@@ -52,5 +52,6 @@ export function show(list: readonly Match[], bad: Deliveries | undefined): void 
   failed.show(waits);
   text(byId('delivery-note'), bad?.more ? 'There are more.' : '');
   over.show(list.slice(0, PAGE));
-  text(byId('result-note'), list.length === 0 ? 'No match has ended.' : list.length > PAGE ? `The last ${PAGE}.` : '');
+  text(byId('result-note'),
+    list.length === 0 ? 'No ended match is known.' : list.length > PAGE ? `The last ${PAGE}.` : '');
 }

@@ -3,9 +3,13 @@
 import { kind } from './dom.js';
 import { session } from './feed.js';
 
+/** The refusals after which the next request may succeed. */
+const PASSING = ['', 'busy', 'rate-limited'];
+
 /** Whether the caller may use an operationId. Until the node has answered, none; if it cannot be asked, all. */
 export function may(operation: string): boolean {
-  return session.value?.operations.includes(operation) ?? session.trouble !== undefined;
+  const { value, trouble } = session;
+  return value?.operations.includes(operation) ?? (trouble !== undefined && !PASSING.includes(trouble.kind));
 }
 
 /** Shows an element only to those who may use an operation. In index.html, the attribute data-needs does that. */

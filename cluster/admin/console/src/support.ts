@@ -104,11 +104,27 @@ export function annulPlayer(p: Player): void {
   });
 }
 
+/** Makes the form of a kind of grant, with a menu for each enum. */
+function grantEditor({ example = new Map(), choices = {} }: GrantKind): Editor {
+  const inside = (path: string, key: string): string =>
+    (Object.keys(choices).some((p) => p.startsWith(`${path}[]`)) ? `${path}[]` : `${path}.${key}`);
+  /** In an example, an enum is empty for its first value. */
+  const spelledOut = (value: Json, path: string): Json => {
+    if (value instanceof Map) return new Map([...value].map(([key, x]) => [key, spelledOut(x, inside(path, key))]));
+    if (Array.isArray(value)) return value.map((x) => spelledOut(x, `${path}[]`));
+    return value === '' ? choices[path]?.[0] ?? '' : value;
+  };
+  return new Editor(spelledOut(example, ''), {
+    choices: (keys) => choices[keys.reduce(inside, '')]?.map((value) => [value, value]),
+    item: () => undefined,
+  });
+}
+
 export function sendGrant(p: Player, kinds: readonly GrantKind[]): void {
   // One key for all tries: a grant whose response got lost is not given again. randomUUID would need HTTPS.
   const key = `console-${crypto.getRandomValues(new Uint32Array(4)).join('-')}`;
   const select = el('select', '', ...kinds.map((k) => el('option', '', k.kind)));
-  const editors = kinds.map((k) => new Editor(k.example === undefined ? new Map() : k.example));
+  const editors = kinds.map(grantEditor);
   const goes = el('small');
   const choose = (): void => {
     editors.forEach((e, i) => (e.el.hidden = i !== select.selectedIndex));
@@ -118,7 +134,8 @@ export function sendGrant(p: Player, kinds: readonly GrantKind[]): void {
   choose();
   ask({
     title: `Send a grant to ${nameOf(p)}`,
-    text: 'It takes effect once: now if they are playing, and otherwise when they return.',
+    text: 'It takes effect once: now if they are playing, and otherwise when they return. While the game refuses ' +
+      'it, it waits.',
     verb: 'Send the grant',
     controls: [el('div', '', labelled('Kind', select), goes), ...editors.map((e) => e.el)],
     needsReason: true,
@@ -131,7 +148,7 @@ export function sendGrant(p: Player, kinds: readonly GrantKind[]): void {
         if (!(e instanceof Refusal) || e.kind !== 'key-reused') throw e;
         throw new Refusal(e.kind, 'an earlier try did send a grant, with the values that it had then');
       }
-      return `The grant ${kind} was sent to ${nameOf(p)}.`;
+      return `The grant ${kind} was sent to ${nameOf(p)}, and waits until the game accepts it.`;
     },
   });
 }

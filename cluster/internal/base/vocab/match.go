@@ -95,6 +95,7 @@ type Match struct {
 	TickMS      float64            `json:"tick_ms,omitempty" min:"0" doc:"current tick duration of a running match"`
 	TickMaxMS   float64            `json:"tick_max_ms,omitempty" min:"0" doc:"longest tick of the last 10 to 20 s"`
 	Roster      []loop.Participant `json:"roster,omitempty" doc:"players, including disconnected ones; not in lists"`
+	Kicked      []string           `json:"kicked,omitempty" doc:"ids that a kick keeps out; not in lists"`
 
 	Replication       string `json:"replication,omitempty" enum:"reexecution,differences" doc:"of a running match"`
 	ReplicationReason string `json:"replication_reason,omitempty" doc:"why; empty for plain re-execution"`

@@ -39,6 +39,6 @@ type Audience struct {
 // Told says who was told something.
 type Told struct {
 	Matches int      `json:"matches" doc:"number of matches that received the message"`
-	Players int      `json:"players" doc:"players in these matches; disconnected ones get it when they return"`
+	Players int      `json:"players" doc:"for whom it is queued, including bots, spectators and the disconnected"`
 	Missing []string `json:"missing,omitempty" doc:"nodes that did not respond"`
 }

@@ -152,7 +152,7 @@ func refusal(i *loop.Info, moved bool, pending, wanted []Reservation) error {
 		switch {
 		case i.Seated(w.Player):
 		case slices.Contains(i.Removed, w.Player):
-			return vocab.ErrRemoved
+			return errRemoved(i)
 		case i.Locked:
 			return vocab.ErrLocked
 		case !Reserved(pending, w.Player):

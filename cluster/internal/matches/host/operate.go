@@ -1,7 +1,6 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +25,8 @@ func (h *Host) Match(id string) (vocab.Match, error) {
 	if err == nil {
 		out := h.describe(m)
 		if out.Outcome == "" {
-			out.Roster = m.Info().Roster
+			i := m.Info()
+			out.Roster, out.Kicked = i.Roster, i.Removed
 		}
 		if hasFailed(m) {
 			failedStop(m).show(&out)
@@ -161,28 +161,6 @@ func (h *Host) Sign(match string, p admin.Player, life time.Duration) (string, e
 			vocab.ErrInvalid, p.ID, token.MaxID)
 	}
 	return signed, nil
-}
-
-// Kick implements admin.Node.
-func (h *Host) Kick(ctx context.Context, match, player, reason string) error {
-	m, err := h.Find(match)
-	if err != nil {
-		return err
-	}
-	h.cfg.Players.TryLoad(ctx, player)
-	ids, present := h.cfg.Players.IDs(player), m.Info().Present
-	if ids = slices.DeleteFunc(ids, func(id string) bool { return !slices.Contains(present, id) }); len(ids) == 0 {
-		return vocab.ErrNoPlayer
-	}
-	if reason == "" {
-		reason = "removed by an operator"
-	}
-	return m.Commit(ctx, func() (err error) {
-		for _, id := range ids {
-			err = cmp.Or(err, m.Match.Kick(id, reason))
-		}
-		return err
-	})
 }
 
 // Pause implements admin.Node.

@@ -24,8 +24,9 @@ const (
 )
 
 var (
-	// sanctions are stored even if a shared key has made them. Its other changes are a backend's daily work.
-	sanctions = strings.Fields("kickPlayer banPlayer unbanPlayer annulPlayer annulMatch correctSave")
+	// sanctions are stored even if a backend has made them without a reason.
+	sanctions = strings.Fields(`kickPlayer liftKick banPlayer unbanPlayer annulPlayer annulMatch correctSave
+		deletePlayer`)
 
 	// plainBodies are the operations of admins whose bodies are stored. Those of the others can have what support, who
 	// reads the trail, must not see, or players whose deletion would miss them.
@@ -57,7 +58,7 @@ func New(db *database.DB, players *identity.Registry, log *slog.Logger) *Trail {
 // Record is admin.Config.Record. Before an operation it waits briefly for the store, so that a crash leaves no change
 // without an entry.
 func (t *Trail) Record(c admin.Change) {
-	if c.Who == "" && !slices.Contains(sanctions, c.Operation) {
+	if isRoutine(&c) {
 		return
 	}
 	w := write{&c, make(chan struct{})}
@@ -69,6 +70,11 @@ func (t *Trail) Record(c admin.Change) {
 	default:
 		t.drop(&c, "too many wait for the store")
 	}
+}
+
+// isRoutine reports whether a change is a backend's daily work, which is only logged.
+func isRoutine(c *admin.Change) bool {
+	return c.Who == "" && !c.Console && c.Reason == "" && !slices.Contains(sanctions, c.Operation)
 }
 
 // Flush waits briefly for the changes that have been recorded. t may be nil.

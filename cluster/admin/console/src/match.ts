@@ -24,8 +24,9 @@ function describe(f: Facts, m: Match): void {
   if (over) return;
   f.set('tick time', `${ms(m.tick_ms ?? 0)} of ${ms(1000 / m.tick_hz)}, up to ${ms(m.tick_max_ms ?? 0)}`,
     slow(m) ? 'warn' : '');
+  const survives = m.standby ? 'survives the loss of its node' : 'survives a restart of its node, from its disk';
   f.set('protection',
-    m.protected ? 'survives the loss of its node' : exposed(m) ? `none: ${m.unprotected}` : 'no standby',
+    m.protected ? survives : exposed(m) ? `none: ${m.unprotected}` : 'no standby',
     m.protected ? 'good' : exposed(m) ? 'bad' : '');
   f.set('owner', m.owner);
   f.set('standby', m.standby || 'none');

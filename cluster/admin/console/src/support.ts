@@ -148,7 +148,7 @@ export function sendGrant(p: Player, kinds: readonly GrantKind[]): void {
         if (!(e instanceof Refusal) || e.kind !== 'key-reused') throw e;
         throw new Refusal(e.kind, 'an earlier try did send a grant, with the values that it had then');
       }
-      return `The grant ${kind} was sent to ${nameOf(p)}, and waits until the game accepts it.`;
+      return `The grant ${kind} was sent to ${nameOf(p)}.`;
     },
   });
 }

@@ -134,11 +134,18 @@ func (s *Site) Len() int { return len(s.files) }
 
 func (s *Site) names() []string { return slices.Sorted(maps.Keys(s.files)) }
 
-// WriteZip writes the files, with index.html at the top. Their time must differ from that of earlier uploads,
+// unpackingOrder returns the names with the pages last. A browser that got a new page while the other files are still
+// being unpacked would cache their old content under the new version's addresses, and keep that mixture.
+func (s *Site) unpackingOrder() []string {
+	pages := slices.DeleteFunc(s.names(), func(name string) bool { return !isPage(name) || name == "index.html" })
+	return slices.Concat(slices.DeleteFunc(s.names(), isPage), pages, []string{"index.html"})
+}
+
+// WriteZip writes the files, with index.html in the top folder. Their time must differ from that of earlier uploads,
 // because hosts tell by it whether a browser's copy is up to date.
 func (s *Site) WriteZip(w io.Writer, modified time.Time) error {
 	z := zip.NewWriter(w)
-	for _, name := range s.names() {
+	for _, name := range s.unpackingOrder() {
 		header := &zip.FileHeader{Name: name, Method: zip.Deflate, Modified: modified}
 		header.SetMode(0o644)
 		file, err := z.CreateHeader(header)

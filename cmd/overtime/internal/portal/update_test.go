@@ -92,3 +92,26 @@ func TestFilesHaveTheTimeOfTheZip(t *testing.T) {
 		t.Errorf("%v, %+v", err, z)
 	}
 }
+
+func TestPagesAreUnpackedAfterWhatTheyLoad(t *testing.T) {
+	want := []string{"a.js", "overtime.js", "z.png", "about.html", "rules.html", "index.html"}
+	site := &Site{files: map[string][]byte{}}
+	for _, name := range want {
+		site.files[name] = nil
+	}
+	var b bytes.Buffer
+	if err := site.WriteZip(&b, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, f := range z.File {
+		got = append(got, f.Name)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

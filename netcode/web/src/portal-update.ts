@@ -49,15 +49,17 @@ async function download(name: string): Promise<void> {
 
 /** Reloads the page if the host has another version of it. Browsers do not ask for a frame, or after a link. */
 async function replacePage(): Promise<void> {
-  const text = await (await fetch(location.href, { cache: 'reload' })).text();
+  const address = new URL(location.href); // the game may change it meanwhile
+  const text = await (await fetch(address, { cache: 'reload' })).text();
   const tag = new DOMParser().parseFromString(text, 'text/html').querySelector('script[data-overtime-version]');
   const newest = tag?.getAttribute('data-overtime-version');
   const version = own.searchParams.get('v');
   if (!newest || newest === version) return;
+  if (address.searchParams.get('overtime-version') === newest) return; // the last resort has brought this page too
   if (isFirstTry(`${version} ${newest}`)) return location.reload();
   const uncached = new URL(location.href);
   uncached.searchParams.set('overtime-version', newest);
-  if (uncached.href !== location.href) location.replace(uncached);
+  location.replace(uncached);
 }
 
 /** A reload may bring the same page: from a service worker, or by status 304 if the host's files have become older. */

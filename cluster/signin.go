@@ -20,7 +20,8 @@ type Account struct {
 }
 
 // A SignIn function verifies a token that a player got from an identity provider. It must be safe for concurrent use.
-// An error refuses the player and is logged, so it must not contain the token.
+// An error refuses the player and is logged, so it must not contain the token. The player is shown only the reason of
+// [Refuse].
 type SignIn func(ctx context.Context, token string) (Account, error)
 
 // ErrProviderUnavailable should be wrapped by a [SignIn] function whose provider does not respond. It tells the player
@@ -45,7 +46,7 @@ type Visit struct {
 	StableID string
 }
 
-// Refuse returns an error with which Config.OnAuth refuses a player. The player gets status 403 and is shown the
+// Refuse returns an error with which Config.OnAuth or a [SignIn] refuses a player, who gets status 403 and is shown the
 // reason. Any other error from OnAuth is logged, and the player is told to try again.
 func Refuse(reason string) error { return playerapi.Refusal(reason) }
 

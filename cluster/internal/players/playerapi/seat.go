@@ -47,7 +47,7 @@ type applicant struct {
 	newNameIn func(match string, there gotAdmit) (string, error)
 }
 
-// Refusal is an error of Config.OnAuth whose text the player is shown.
+// Refusal is an error of Config.OnAuth or of a sign-in provider whose text the player is shown.
 type Refusal string
 
 func (r Refusal) Error() string { return string(r) }

@@ -73,8 +73,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		return out, a.providerUnavailable(in.Provider, err)
 	}
 	if err != nil {
-		a.log.Info("sign-in refused", "provider", in.Provider, "err", fmt.Sprintf("%.300v", err))
-		return out, httpapi.NewProblem(http.StatusForbidden, "sign-in-failed", "the provider's token was not accepted")
+		return out, a.signInRefused(in, err)
 	}
 	guest, _, _ := a.bearerGuest(r) // an expired guest has nothing to keep
 	if signin.IsAccount(guest.ID) {
@@ -123,6 +122,18 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 	a.cfg.Progress.Introduce(ctx, g.ID)
 	out.Token, err = a.signGuest(g)
 	return out, err
+}
+
+// signInRefused logs why a token is not accepted, and returns the error for the player, who gets only a Refusal's text.
+func (a *API) signInRefused(in signInRequest, err error) error {
+	cause := err.Error()
+	refusal, refused := errors.AsType[Refusal](err)
+	if refused { // it is written for the player, so it may quote their token
+		cause = strings.ReplaceAll(cause, in.Token, "[token]")
+	}
+	a.log.Info("sign-in refused", "provider", in.Provider, "err", fmt.Sprintf("%.300s", cause))
+	detail := cmp.Or(string(refusal), "the provider's token was not accepted")
+	return httpapi.NewProblem(http.StatusForbidden, "sign-in-failed", detail)
 }
 
 // providerUnavailable logs why a provider cannot be asked, and returns the error for the player.

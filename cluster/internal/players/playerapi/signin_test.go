@@ -42,8 +42,13 @@ func TestSignIn(t *testing.T) {
 		issuer, players := withIssuer(t)
 		keys, secret := keyring(t)
 		own := map[string]cluster.SignIn{"own": func(_ context.Context, token string) (cluster.Account, error) {
-			if token == "down" {
+			switch token {
+			case "down":
 				return cluster.Account{}, cluster.ErrProviderUnavailable
+			case "wrong":
+				return cluster.Account{}, fmt.Errorf("table users: %w", cluster.Refuse("wrong password"))
+			case "broken":
+				return cluster.Account{}, errors.New("table users is missing")
 			}
 			return cluster.Account{Subject: token}, nil
 		}}
@@ -60,6 +65,13 @@ func TestSignIn(t *testing.T) {
 		wantProblem(t, err, "sign-in-failed", "not accepted")
 		_, err = open.player("").SignIn(ctx, "own", "down")
 		wantProblem(t, err, "unreachable", "provider")
+		for token, want := range map[string]string{"wrong": "wrong password", "broken": "not accepted"} {
+			_, err = open.player("").SignIn(ctx, "own", token)
+			wantProblem(t, err, "sign-in-failed", want)
+			if strings.Contains(err.Error(), "table users") {
+				t.Errorf("the player is told %q", err)
+			}
+		}
 
 		_, err = open.player("").SignInWithNonce(ctx, "test", issuer.Token("ada", map[string]any{"nonce": "a"}), "b")
 		wantProblem(t, err, "sign-in-failed", "not accepted")
@@ -167,6 +179,9 @@ func TestBadSettings(t *testing.T) {
 		`{"sign_in": {"a": {"client_id": "../1"}}}`:                             "digits",
 		`{"sign_in": {"a": {"client_id": 1}}}`:                                  "client_id must be a string",
 		`{"sign_in": {"a": {"client_id": "1", "issuer": "https://127.0.0.1"}}}`: "use audience",
+
+		`{"sign_in": {"a": {"issuer": "https://127.0.0.1", "audience": ["a", "b "]}}}`: `audience "b " begins or ends`,
+		`{"sign_in": {"a": {"issuer": "https://127.0.0.1/ ", "audience": "a"}}}`:       "ends with a space",
 	} {
 		_, err := cluster.Start(complete(cluster.Config{Players: file(t, content)}))
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -53,6 +53,9 @@ func (k *KeyCache) source(c OIDC) *keySource {
 
 // Verifier returns the check of the provider's ID tokens. The provider is first contacted with the first token.
 func (c OIDC) Verifier() (Verifier, error) {
+	if err := cmp.Or(checkExact("issuer", c.Issuer), checkExact("audience", c.Audience...)); err != nil {
+		return nil, err
+	}
 	if err := checkURL("issuer", c.Issuer); err != nil {
 		return nil, err
 	}
@@ -104,7 +107,7 @@ func (p *provider) verify(ctx context.Context, raw, nonce string) (Account, erro
 		return Account{}, err
 	}
 	if !slices.ContainsFunc(token.Audience, func(a string) bool { return slices.Contains(p.Audience, a) }) {
-		return Account{}, fmt.Errorf("the token is for the audience %.100q", token.Audience)
+		return Account{}, fmt.Errorf("the token is for the audience %.100q, not %.100q", token.Audience, p.Audience)
 	}
 	if token.Subject == "" {
 		return Account{}, errors.New("the token has no subject")

@@ -32,7 +32,7 @@ type Account struct {
 }
 
 // Verifier checks a provider's token, and the nonce that the client has sent with it, if any. Many goroutines call it
-// at once. Its errors are for the log, not for the player.
+// at once. Its errors are for the log, unless the caller knows them to be for the player.
 type Verifier func(ctx context.Context, token, nonce string) (Account, error)
 
 const (
@@ -49,6 +49,17 @@ func (a Account) ID() string {
 // IsAccount reports whether a player id has the form of an account's.
 func IsAccount(id string) bool {
 	return len(id) == 1+idLetters && id[0] == 'u' && strings.Trim(id[1:], alphabet) == ""
+}
+
+// checkExact refuses white space around a setting that is compared with a provider's text, since it would never match.
+func checkExact(setting string, values ...string) error {
+	for _, value := range values {
+		if strings.TrimSpace(value) != value {
+			return fmt.Errorf("%s %.100q begins or ends with a space, so no token would match: remove it",
+				setting, value)
+		}
+	}
+	return nil
 }
 
 // checkURL requires HTTPS, except on loopback: whoever can alter a provider's responses can sign in as anybody.

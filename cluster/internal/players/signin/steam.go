@@ -28,7 +28,7 @@ func (s Steam) Verifier() (Verifier, error) {
 	if s.App == 0 || s.Identity == "" || s.Key == "" {
 		return nil, errors.New("app, identity and key_file are required for Steam")
 	}
-	return s.verify, checkURL("url", s.URL)
+	return s.verify, cmp.Or(checkExact("identity", s.Identity), checkURL("url", s.URL))
 }
 
 func (s Steam) verify(ctx context.Context, ticket, _ string) (Account, error) {

@@ -66,12 +66,12 @@ func (h hooks) signIn(provider string) cluster.SignIn {
 		if err == nil {
 			return a, nil
 		}
+		if reason, refused := errors.AsType[script.Refusal](err); refused {
+			return cluster.Account{}, cluster.Refuse(string(reason))
+		}
 		text := err.Error()
 		if token != "" { // the error is logged, and an exception may quote a URL
 			text = strings.ReplaceAll(text, token, "[token]")
-		}
-		if _, refused := errors.AsType[script.Refusal](err); refused {
-			return cluster.Account{}, errors.New(text)
 		}
 		return cluster.Account{}, fmt.Errorf("%w: %s", cluster.ErrProviderUnavailable, text)
 	}

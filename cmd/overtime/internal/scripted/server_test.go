@@ -240,7 +240,7 @@ func TestServerTSConfiguresANode(t *testing.T) {
 	_, err := server.CreateRoom(ctx, client.RoomOptions{})
 	wantStatus(t, err, http.StatusForbidden, "sign in to create a room")
 	_, err = server.SignIn(ctx, "forum", "bad")
-	wantStatus(t, err, http.StatusForbidden, "not accepted")
+	wantStatus(t, err, http.StatusForbidden, "unknown token")
 	_, err = server.SignIn(ctx, "forum", "down")
 	wantStatus(t, err, http.StatusServiceUnavailable, "")
 	account, err := server.SignIn(ctx, "forum", "good")

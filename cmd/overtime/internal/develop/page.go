@@ -131,6 +131,10 @@ func (d *developer) report(w http.ResponseWriter, r *http.Request) {
 		d.news.withdraw("rules: " + printable(strings.TrimSpace(string(b))))
 		return
 	}
+	if kind == stateChanged {
+		d.say("", "%s: %s", kind, b)
+		return
+	}
 	d.say(kind, "%s", b)
 }
 

@@ -126,6 +126,10 @@ func TestPage(t *testing.T) {
 	if first.Text != "build: no such thing" {
 		t.Error(first)
 	}
+	g.do("POST", "/_dev/report/key?kind=state", "Mana was removed")
+	if u, _ := g.news.read(); u != first {
+		t.Errorf("after a note, pages are told %q", u.Text)
+	}
 	g.do("POST", "/_dev/report/key?kind=rules", "a <b>panic")
 	if u := next(); u.Text != "rules: a <b>panic" || u.Page != first.Page {
 		t.Error(u)

@@ -39,6 +39,7 @@ const (
 	refusedCode   = 3          // exit code for that, see cluster/internal/tools/devtools/develop
 	moved         = "moved"    // kind of the report that a program's matches are with the next one
 	outdated      = "outdated" // kind of the report that withdraws one of the kind "rules"
+	stateChanged  = "state"    // kind of the report of what a reload has changed or lost, which is no error to put right
 	startLimit    = 30 * time.Second
 	maxStartLimit = 2 * time.Minute  // each start that takes too long doubles the limit of the next, up to this
 	meetLimit     = 3 * time.Second  // for a program to learn of its successor

@@ -119,6 +119,10 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 	}
 	l := def.Language
 	in := &inspection{language: l, succeeded: map[string]bool{}}
+	if told, ok := t.(interface{ Progress(stage string) }); ok {
+		in.progress = told.Progress
+	}
+	in.begin("its declarations")
 	in.readGame(def, o, r.source)
 	r.report(in.found...) // first, because they may explain a panic or an endless loop
 	defer func() {
@@ -176,8 +180,8 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 //     is saved and loaded into a new one at random ticks.
 //   - Load returns an error for truncated, extended or random data, and never panics. Data with flipped bits may load.
 //   - If the match is a [game.Seer], a client can predict 200 ms ahead: every field if the player is alone, and
-//     positions among 16 players, in new matches and in states that the random matches have reached. Differences
-//     caused by randomness, timers and the hidden state of enemies are tolerated.
+//     positions among 16 players, in new matches and in states that the random matches have reached. It creates as many
+//     elements as the server. Differences caused by randomness, timers and the hidden state of enemies are tolerated.
 //   - If the match is a [game.Sleeper], nothing happens before NextDeadline while no player is connected.
 //   - Matches can continue from the saved states of every version in Def.Loads.
 //
@@ -191,6 +195,7 @@ func verify(def game.Def, o Options, in *inspection) error {
 		return err
 	}
 	for i := range o.Runs {
+		in.begin("random match %d of %d", i+1, o.Runs)
 		setup := runSetup(def, o, i)
 		err := verifyRun(def, setup, o, in)
 		if err == nil {
@@ -204,6 +209,7 @@ func verify(def game.Def, o Options, in *inspection) error {
 		o, in); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}
+	in.begin("saved states and versions")
 	if err := verifySaved(def, o); err != nil {
 		return fmt.Errorf("game %s: %w", def.Name, err)
 	}

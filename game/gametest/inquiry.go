@@ -74,6 +74,9 @@ func (f *foresight) judge(q *inquiry, wrong []mismatch) error {
 			t.next += t.total / thinning
 		}
 		why := q.reason(m)
+		if why == mistake && m.field == created {
+			return fmt.Errorf("%s: %s", f.describe(m), q.advice(m))
+		}
 		if why == mistake {
 			return fmt.Errorf("%s: %s (to allow rounding errors, set %s)",
 				f.describe(m), q.advice(m), f.def.Language.Name("Options.Tolerance"))
@@ -120,12 +123,21 @@ func (f *foresight) checkTallies(sample int, contactShare float64) error {
 }
 
 func (f *foresight) moves(c column) bool {
-	return c.field != exists && f.def.Kinds[c.kind].Fields[c.field].Linear
+	return c.field != exists && c.field != created && f.def.Kinds[c.kind].Fields[c.field].Linear
 }
 
 // describe words a mismatch, for a game on structs with the names of its Go fields.
 func (f *foresight) describe(m mismatch) string {
 	kind := f.def.Kinds[m.kind]
+	if m.field == created {
+		list := "kind " + kind.Name
+		if d, ok := structs.Inspect(f.sim.Match); ok {
+			list, _ = d.DescribeColumn(m.kind, exists, 0)
+			list = f.def.Language.Path(list)
+		}
+		return fmt.Sprintf("%d ticks ahead, the number of new elements of %s is %d, but was predicted as %d",
+			f.ticks, list, m.want, m.got)
+	}
 	name, want, got := fmt.Sprintf("row %d of kind %s", m.id, kind.Name), fmt.Sprint(m.want), fmt.Sprint(m.got)
 	if d, ok := structs.Inspect(f.sim.Match); ok {
 		_, got = d.DescribeColumn(m.kind, m.field, m.got)
@@ -218,6 +230,9 @@ func (q *inquiry) reason(m mismatch) reason {
 
 // differ reports whether two outcomes differ in the place of a mismatch.
 func (q *inquiry) differ(m mismatch, a, b []predict.Row) bool {
+	if m.field == created {
+		return createdRows(a)[m.kind] != createdRows(b)[m.kind]
+	}
 	return slices.ContainsFunc(q.mismatches([]uint32{m.id}, a, b), func(x mismatch) bool {
 		return x.field == m.field || x.field == exists
 	})

@@ -27,6 +27,8 @@ type hero struct {
 	HP, Gold int32  `show:"all"`
 	Reload   int32  `show:"own"`
 	Stamina  int32
+	Heat     int32
+	Ammo     int32
 }
 
 type shot struct {
@@ -116,7 +118,17 @@ func (r dungeonRules) move(m *dungeon, t *structs.Tick, number uint32, in heroIn
 	if x, y := r.inside(h.X+dx), r.inside(h.Y+int32(in.Y*8)); m.Tiles[y/tile*r.side+x/tile] != 0 {
 		h.X, h.Y = x, y
 	}
-	if h.Reload = max(0, h.Reload-1); in.Fire && h.Reload == 0 {
+	h.Reload, h.Heat = max(0, h.Reload-1), max(0, h.Heat-1)
+	if t.N%100 == 0 && !t.Predicting {
+		h.Ammo = 3
+	}
+	switch {
+	case !in.Fire:
+	case r.variant == "heat" && h.Heat == 0, r.variant == "ammo" && h.Ammo > 0,
+		r.variant == "jam" && t.Rand.Chance(1, 8), r.variant == "company" && h.Heat == 0 && len(m.Heroes) > 1:
+		h.Heat, h.Ammo = 10, h.Ammo-1
+		m.Shots = append(m.Shots, shot{ID: t.NewID(), Owner: number, X: h.X, Y: h.Y, Left: 15})
+	case h.Reload == 0 && !slices.Contains([]string{"heat", "ammo", "jam", "company"}, r.variant):
 		h.Reload = 10
 		m.Shots = append(m.Shots, shot{ID: t.NewID(), Owner: number, X: h.X, Y: h.Y, Left: 15})
 	}
@@ -181,7 +193,10 @@ func TestChanceAndEnemiesAreNoMistakes(t *testing.T) {
 		t.Skip("takes seconds: make test-long")
 	}
 	for variant, want := range map[string]string{
-		"": "", "skip": "", "drunk": "",
+		"": "", "skip": "", "drunk": "", "jam": "",
+		"heat":    "new elements of dungeon.Shots|the field Heroes[0].Heat,",
+		"ammo":    "new elements of dungeon.Shots|the field Heroes[0].Ammo,",
+		"company": "4 players|new elements of dungeon.Shots|].Heat,",
 		"stamina": "dungeon.Heroes[].X is |the field Heroes[0].Stamina,",
 		"wind":    "the field Wind,",
 		"mud":     "the field Mud,",

@@ -18,6 +18,7 @@ import (
 // inspection collects findings and advice from the runs of verify. A nil inspection does nothing.
 type inspection struct {
 	language *wording.Language
+	progress func(stage string) // nil if nobody is told
 
 	found  []finding.Finding
 	played game.Match // at the end of the last run
@@ -39,6 +40,13 @@ func (in *inspection) add(list []finding.Finding) { in.found = append(in.found, 
 func (in *inspection) skip(what string) {
 	if in != nil {
 		in.skipped = append(in.skipped, what)
+	}
+}
+
+// begin says what the check is busy with from now on.
+func (in *inspection) begin(format string, args ...any) {
+	if in != nil && in.progress != nil {
+		in.progress(fmt.Sprintf(format, args...))
 	}
 }
 

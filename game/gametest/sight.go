@@ -61,7 +61,7 @@ func verifySight(def game.Def, setup game.Setup, o Options, in *inspection) erro
 		f.personal, f.census = personal, census{actors: map[uint8]bool{}, states: map[cell][]int32{}}
 		var err error
 		if f.alone || !o.Contact {
-			err = f.run(setup, players)
+			err = f.run(setup, players, in)
 		}
 		compared = compared || len(f.rows) > 0
 		if err == nil {
@@ -110,6 +110,7 @@ type foresight struct {
 
 	sim    *Sim
 	player *predict.Player
+	seer   game.Seer          // only says which rows are a player's own
 	before map[rowKey][]int32 // the rows of the tick before that can move
 	past   []moment
 	rows   map[uint8]int // that were compared, by kind
@@ -147,8 +148,13 @@ type moment struct {
 	state  []byte
 }
 
-func (f *foresight) run(setup game.Setup, players int) error {
+func (f *foresight) run(setup game.Setup, players int, in *inspection) error {
 	for tick := 0; f.alone && tick < aloneTicks || !f.alone && f.seen < foresights; tick++ {
+		if f.alone {
+			in.begin("prediction with one player, %d%%", 100*tick/aloneTicks)
+		} else {
+			in.begin("prediction with %d players, %d%%", players, 100*f.seen/foresights)
+		}
 		if f.sim == nil || f.sim.Ended {
 			if tick > 20*foresights {
 				break // its rounds are too short to see anything
@@ -183,6 +189,7 @@ func (f *foresight) runFurther(o Options, commands bool, in *inspection) error {
 	if in == nil {
 		return cmp.Or(f.runReached(o), f.checkStored())
 	}
+	in.begin("prediction after random commands")
 	err := cmp.Or(f.tryReached(o), f.checkStored())
 	if unstored != nil && !f.stores {
 		return unstored
@@ -271,7 +278,9 @@ func (f *foresight) follow(s *Sim) (err error) {
 		return fmt.Errorf("with the settings that players are sent%s: %w",
 			f.def.Language.Choose(" (Def.PublicSettings)", ""), err)
 	}
-	return nil
+	m, err := f.def.New(f.publicSetup())
+	f.seer, _ = m.(game.Seer) // predict.New has got one
+	return err
 }
 
 // beginReached repeats some ticks of a random match. Then its players only give input. For a check of one player, all
@@ -495,7 +504,8 @@ func (f *foresight) compare(me uint32) error {
 			actual = append(actual, predict.Row{ID: id, Kind: r.Kind, Is: r.Values})
 		}
 	}
-	if wrong := f.mismatches(own, actual, predicted); len(wrong) > 0 {
+	wrong := append(f.mismatches(own, actual, predicted), f.miscounts(&then, now, predicted)...)
+	if len(wrong) > 0 {
 		return f.judge(&inquiry{foresight: f, me: me, own: own, predicted: predicted}, wrong)
 	}
 	return nil
@@ -552,7 +562,7 @@ func (f *foresight) drift(me uint32) (err error) {
 type mismatch struct {
 	id uint32
 	column
-	want, got int32 // for the field exists: 1 or 0
+	want, got int32 // for the field exists: 1 or 0; for created: how many
 }
 
 // column is a field of a kind of row.
@@ -563,6 +573,41 @@ type column struct {
 
 // exists is the column.field that stands for the row itself.
 const exists = -1
+
+// created is the column.field that stands for the number of new rows, whose ids prediction cannot know.
+const created = -2
+
+// miscounts compares how many rows of each kind the player has gained between two sights with how many were predicted.
+func (f *foresight) miscounts(then *game.Sight, now game.Sight, predicted []predict.Row) (list []mismatch) {
+	want, got := map[uint8]int32{}, createdRows(predicted)
+	isNew := func(r game.SightRow) bool { return sightRow(then, r.ID) == nil }
+	if slices.ContainsFunc(now.Rows, isNew) {
+		f.seer.See(&now)
+		slices.Sort(now.Own)
+		for _, id := range slices.Compact(now.Own) {
+			if r := sightRow(&now, id); r != nil && isNew(*r) {
+				want[r.Kind]++
+			}
+		}
+	}
+	for i := range f.def.Kinds {
+		if kind := uint8(i); want[kind] != got[kind] {
+			list = append(list, mismatch{0, column{kind, created}, want[kind], got[kind]})
+		}
+	}
+	return list
+}
+
+// createdRows counts the rows that a prediction has made, by kind.
+func createdRows(rows []predict.Row) map[uint8]int32 {
+	counts := map[uint8]int32{}
+	for _, r := range rows {
+		if r.ID >= predict.Made && r.Is != nil {
+			counts[r.Kind]++
+		}
+	}
+	return counts
+}
 
 // mismatches compares outcomes: alone in every field, and in company in those that move.
 func (f *foresight) mismatches(ids []uint32, want, got []predict.Row) (list []mismatch) {

@@ -38,6 +38,19 @@ func InSource(file string) bool {
 	return !strings.Contains(file, "node_modules/") && (everywhere.MatchString(file) || server.MatchString(file))
 }
 
+// Cause returns the part of such a path whose name makes it private, such as "the folder src/server"; "" if none does.
+func Cause(file string) string {
+	if !InSource(file) {
+		return ""
+	}
+	for i, c := range file {
+		if c == '/' && InSource(file[:i+1]) {
+			return "the folder " + file[:i]
+		}
+	}
+	return "the file " + file
+}
+
 // inPage is InSource for a path from the root of a page.
 func inPage(file string) bool {
 	file = neutral.ReplaceAllString(file, "$1")

@@ -43,6 +43,17 @@ func TestTheRule(t *testing.T) {
 	}
 }
 
+func TestCause(t *testing.T) {
+	for file, want := range map[string]string{
+		"src/Server/a/b.ts": "the folder src/Server", "../a.server/server.ts": "the folder ../a.server",
+		"server.v2/a.server.ts": "the file server.v2/a.server.ts", "node_modules/a/server/b.ts": "", "../a.ts": "",
+	} {
+		if got := Cause(file); got != want {
+			t.Errorf("%s: got %q, want %q", file, got, want)
+		}
+	}
+}
+
 // linked returns a folder with files, and with symbolic links to their targets.
 func linked(t *testing.T, links map[string]string, files ...string) string {
 	dir := t.TempDir()

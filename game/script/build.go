@@ -2,7 +2,9 @@ package script
 
 import (
 	"context"
+	"encoding/json"
 
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/script/internal/bundle"
 )
 
@@ -16,6 +18,12 @@ func Build(ctx context.Context, entry, out string) error {
 	defer c.Close()
 	_, err := c.Write(ctx, out)
 	return err
+}
+
+// Predicts reports whether a game has a field that is tagged predict. It needs no engine, and no valid settings.
+func Predicts(def game.Def) bool {
+	var info struct{ Prediction *struct{} }
+	return json.Unmarshal([]byte(def.TypeInfo), &info) == nil && info.Prediction != nil
 }
 
 // BuildPrediction compiles the module entry into the script that a browser loads beside the prediction module of

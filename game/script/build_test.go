@@ -49,6 +49,14 @@ const loaded = Object.getOwnPropertyNames(Temporal.Now).sort().map((name) => Str
 	}
 }
 
+func TestAnyFileIsImportedAsBytes(t *testing.T) {
+	t.Parallel()
+	p := start(t, "import ship from './ship.glb' with { type: 'bytes' };"+asking("ship"), "ship.glb", "g\xff\x00")
+	if got := call(newSim(t, p.Game(), 1), "ask", "{}"); got != `"value":"103,255,0"` {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestWhatCanNeverWorkNamesItsFile(t *testing.T) {
 	for want, files := range map[string][]string{
 		"levels/größe 100%.ts:2: process.env is not for game logic": {
@@ -57,6 +65,7 @@ func TestWhatCanNeverWorkNamesItsFile(t *testing.T) {
 		"latin.json is not in UTF-8":                   {"latin.json", "\"M\xfchle\""},
 		"wide.json is not in UTF-8":                    {"wide.json", "\xff\xfe1\x00"},
 		"awaits what never comes":                      {"waits.ts", "export default await new Promise(() => {});"},
+		"Add with { type: 'bytes' } to the import":     {"ship.glb", "glTF\xff"},
 		"fails.ts:1: RangeError: late": {
 			"fails.ts", "export default Promise.resolve().then(() => { throw new RangeError('late'); });"},
 	} {

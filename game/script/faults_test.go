@@ -17,7 +17,7 @@ import (
 
 // mistakes has one mistake on each line that has a name.
 const mistakes = `
-import { scratch } from 'library'; import { deep } from './helper';
+import { each, scratch } from 'library'; import { deep } from './helper';
 let counter = 0; const table = { cells: [1, 2] }, seen = new Set<number>();
 const Match = o.struct('Match', { ticks: o.int32.show('all'), done: o.int32, hp: o.uint8, x: o.float, y: o.float,
   mood: o.oneOf('calm', 'angry'), names: o.list(o.string) });
@@ -31,6 +31,7 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
   commands: {
     throws: of((m) => m.nobody.home), // throws
     deep: of(() => deep()),
+    package: of(() => each(deep)), // package
     text: o.command(o.nothing, (m) => { m.done++; throw 'oops'; }), // text
     async: o.command(o.nothing, async (m) => { m.done++; await 1; }), // async
     timeout: of(() => setTimeout(() => {}, 1)), // timeout
@@ -52,7 +53,9 @@ export default o.rules(Match, { def: { name: 'mistakes', version: 1 },
 
 func startMistakes(t *testing.T) *Program {
 	return start(t, mistakes, "helper.ts", "export function deep() {\n  throw new RangeError('too deep');\n}",
-		"node_modules/library/index.js", "const pool = []; export function scratch(n) { pool[0] = n; return 'there'; }")
+		"node_modules/library/index.js",
+		"const pool = []; export function scratch(n) { pool[0] = n; return 'there'; }\n"+
+			"const a = (f) => { f(); };\nconst b = (f) => { a(f); };\nexport const each = (f) => { b(f); };")
 }
 
 // lineOf returns the position of the line of mistakes that has a name.
@@ -131,8 +134,10 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 	t.Parallel()
 	def := startMistakes(t).Game()
 	for command, want := range map[string][]string{
-		"throws":   {"TypeError: Cannot read properties of undefined", lineOf("throws")},
-		"deep":     {"RangeError: too deep", "helper.ts:2 < game.ts:"},
+		"throws": {"TypeError: Cannot read properties of undefined", lineOf("throws")},
+		"deep":   {"RangeError: too deep", "helper.ts:2 < game.ts:"},
+		"package": {"helper.ts:2 < node_modules/library/index.js:2 < node_modules/library/index.js:3 < " +
+			"node_modules/library/index.js:4 < " + lineOf("package")},
 		"text":     {"oops, in the handler command text", lineOf("text")},
 		"async":    {"async code is not for game logic", lineOf("async")},
 		"timeout":  {"setTimeout is not for game logic: use t.after", lineOf("timeout")},

@@ -287,6 +287,18 @@ func TestPackagesOfAServer(t *testing.T) {
 	}
 }
 
+func TestAnExceptionInAPackageOfAServerHasAllFrames(t *testing.T) {
+	t.Parallel()
+	s, _, err := tryServer(t, `import query from 'db';
+		export default s.server({ services: [s.serve(o.service('test', o.string, o.string), () => query())] });`,
+		"node_modules/db/index.js", "function ask() { throw new Error('no table'); }\nmodule.exports = () => ask();")
+	check(t, err)
+	const want = "node_modules/db/index.js:1 < node_modules/db/index.js:2 < server.ts:2: Error: no table"
+	if got := outcomeOf(t.Context(), s, `""`); !strings.HasSuffix(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestMistakesInAServer(t *testing.T) {
 	const served = "s.serve(o.service('a', o.string, o.string), (q) => q)"
 	server := func(fields string) string { return "\nexport default s.server({ " + fields + " });" }

@@ -15,6 +15,9 @@ import (
 type CheckOptions struct {
 	gametest.Options        // its Name is for the games that accept it; others get one from their source
 	Game             string // the only game to check; "" is all
+
+	// Progress is told what the check of a game is busy with, whenever that changes. It may be nil.
+	Progress func(game, stage string)
 }
 
 // Check is gametest.CheckVersions for each game of the program that Build has compiled from the folder source to the
@@ -38,8 +41,9 @@ func (p *Program) Check(source, built, versions string, o CheckOptions, out io.W
 			}
 			return fresh.defs[i], fresh.Close, nil
 		}
-		games = append(games,
-			checking.Game{Def: def, Declared: p.declared[i], Dir: source, Outline: outline, Start: start})
+		games = append(games, checking.Game{
+			Def: def, Declared: p.declared[i], Dir: source, Outline: outline, Start: start, Progress: o.Progress,
+		})
 	}
 	return checking.RunAll(games, o.Game, versions, o.Options, out)
 }

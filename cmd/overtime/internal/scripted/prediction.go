@@ -2,7 +2,6 @@ package scripted
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -36,12 +35,6 @@ type Predictor struct {
 	Source func() string
 }
 
-// predicts reports whether a game has a field that is tagged predict. It needs no engine, and no valid settings.
-func predicts(def game.Def) bool {
-	var info struct{ Prediction *struct{} }
-	return json.Unmarshal([]byte(def.TypeInfo), &info) == nil && info.Prediction != nil
-}
-
 // Script returns what browsers get of the game of a name in the folder source. The error names a mistake in the game.
 func Script(ctx context.Context, source, name string) ([]byte, error) {
 	return script.BuildPrediction(ctx, filepath.Join(source, project.ScriptEntry), name)
@@ -51,7 +44,7 @@ func Script(ctx context.Context, source, name string) ([]byte, error) {
 func (p Predictor) write(ctx context.Context, source, dir string, games []game.Def) error {
 	var moduleGzip, moduleBrotli []byte
 	for _, def := range games {
-		if !predicts(def) {
+		if !script.Predicts(def) {
 			continue
 		}
 		code, err := Script(ctx, source, def.Name)

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/game/script"
 )
 
@@ -42,7 +41,7 @@ func (r *Run) runFiles(ctx context.Context) (passed bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	compiler := &script.Compiler{Entry: filepath.Join(r.Dir, project.ScriptEntry), Node: script.FindNode}
+	compiler := r.compiler()
 	defer compiler.Close()
 	passed = true
 	for _, name := range names {

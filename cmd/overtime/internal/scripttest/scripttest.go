@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/game/script"
@@ -38,14 +39,27 @@ type Run struct {
 // Test checks the game, and then runs the author's tests. The error is ErrFailed, or says why it could not be tested.
 func (r *Run) Test(ctx context.Context, o Options) error {
 	var checked bool
+	var status atomic.Value
+	status.Store("still starting the game")
+	o.Progress = func(game, stage string) { status.Store("still checking game " + game + ": " + stage) }
+	underDev := os.Getenv(devVariable) != ""
+	stop := project.ReportProgress(func() {
+		if r.Stderr != nil && !underDev {
+			fmt.Fprintln(r.Stderr, status.Load())
+		}
+	})
 	err := r.with(ctx, func(p *script.Program, built string) (err error) {
+		if !r.buildPredictions(ctx, p, o.Game) {
+			return ctx.Err()
+		}
 		checked, err = p.Check(r.Dir, built, nearby(filepath.Join(r.Dir, versionsDir)), o, r.Stdout)
 		return err
 	})
+	stop()
 	if err != nil {
 		return err
 	}
-	if os.Getenv(devVariable) != "" {
+	if underDev {
 		return nil
 	}
 	r.verdict(checked, project.ScriptEntry)
@@ -54,6 +68,27 @@ func (r *Run) Test(ctx context.Context, o Options) error {
 		return ErrFailed
 	}
 	return err
+}
+
+// buildPredictions reports whether browsers can get each game that predicts, or only one, and otherwise prints why not.
+func (r *Run) buildPredictions(ctx context.Context, p *script.Program, only string) (ok bool) {
+	compiler := r.compiler()
+	defer compiler.Close()
+	ok = true
+	for _, def := range p.Games() {
+		if !script.Predicts(def) || only != "" && def.Name != only {
+			continue
+		}
+		if _, err := compiler.ForBrowsers(ctx, def.Name); err != nil && ctx.Err() == nil {
+			fmt.Fprintf(r.Stdout, "error: game %s cannot be predicted: %v\n", def.Name, err)
+			ok = false
+		}
+	}
+	return ok && ctx.Err() == nil
+}
+
+func (r *Run) compiler() *script.Compiler {
+	return &script.Compiler{Entry: filepath.Join(r.Dir, project.ScriptEntry), Node: script.FindNode, WatchPrivate: true}
 }
 
 // Drive is script.Program.Drive for the game, with the responses on Stdout.
@@ -68,7 +103,10 @@ func (r *Run) with(ctx context.Context, f func(p *script.Program, built string) 
 		return err
 	}
 	defer os.RemoveAll(built)
-	if err := script.Build(ctx, filepath.Join(r.Dir, project.ScriptEntry), built); err != nil {
+	compiler := r.compiler()
+	_, err = compiler.Write(ctx, built)
+	compiler.Close()
+	if err != nil {
 		return err
 	}
 	p, err := script.Start(built, script.Options{Log: r.Log, Stderr: r.Stderr, Single: true})

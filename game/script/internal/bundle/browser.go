@@ -16,6 +16,7 @@ type link struct {
 	From    string `json:"from"`
 	Written string `json:"written"`
 	To      string `json:"to"`
+	Cause   string `json:"cause"`
 }
 
 // ForBrowsers returns the game of a name as a script for the prediction module, without the private files. An error may
@@ -62,13 +63,19 @@ func (c *Compiler) privateImports(ctx context.Context) ([]link, func(file string
 	if err != nil {
 		return nil, nil, err
 	}
-	hidden := slices.DeleteFunc(all.Imports, func(l link) bool {
-		if strings.HasPrefix(l.Written, ".") { // of a symbolic link outside the game's folder, only that has the name
-			l.Written = path.Join(path.Dir(l.From), l.Written)
+	var hidden []link
+	for _, l := range all.Imports {
+		written := l.Written
+		if strings.HasPrefix(written, ".") { // of a symbolic link outside the game's folder, only that has the name
+			written = path.Join(path.Dir(l.From), written)
 		} else if strings.Contains(l.To, "node_modules/") {
-			return true
+			continue
 		}
-		return names(l.To) == nil && !private.InSource(l.Written)
-	})
+		paths := append(names(l.To), written)
+		if i := slices.IndexFunc(paths, private.InSource); i >= 0 {
+			l.Cause = private.Cause(paths[i])
+			hidden = append(hidden, l)
+		}
+	}
 	return hidden, names, nil
 }

@@ -40,6 +40,9 @@ type Compiler struct {
 	// Link has the result refer to the packages of server.ts. That is faster than a copy, but it cannot be deployed.
 	Link bool
 
+	// WatchPrivate has the logic throw where it uses a private file while it predicts, as it would in a browser.
+	WatchPrivate bool
+
 	cmd    *exec.Cmd
 	link   child.Channel
 	output bytes.Buffer
@@ -66,7 +69,13 @@ func (c *Compiler) Write(ctx context.Context, out string) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	r, err := c.ask(ctx, map[string]any{"job": "write", "out": out, "link": c.Link})
+	var hidden []link
+	if c.WatchPrivate {
+		if hidden, _, err = c.privateImports(ctx); err != nil {
+			return Result{}, err
+		}
+	}
+	r, err := c.ask(ctx, map[string]any{"job": "write", "out": out, "link": c.Link, "hidden": hidden})
 	if err != nil {
 		return r.Result, err
 	}

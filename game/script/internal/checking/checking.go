@@ -24,12 +24,14 @@ type Game struct {
 
 	// Start returns the game on an engine that has run no handler yet, and the function that ends that engine.
 	Start func() (def game.Def, stop func(), err error)
+
+	Progress func(game, stage string) // may be nil
 }
 
 // run writes what the check finds to out, and reports whether the game has passed. found is about the game's
 // declaration, and versions is the folder of the recorded versions.
 func run(g Game, found []finding.Finding, versions string, o gametest.Options, out io.Writer) (passed bool) {
-	t := &test{source: readSource(g), out: out, start: g.Start, found: found}
+	t := &test{source: readSource(g), out: out, start: g.Start, found: found, progress: g.Progress}
 	defer func() {
 		switch p := recover().(type) {
 		case nil, stop:
@@ -55,6 +57,15 @@ type test struct {
 	start  func() (game.Def, func(), error)
 	found  []finding.Finding
 	failed bool
+
+	progress func(game, stage string)
+}
+
+// Progress is told by package gametest what it is busy with.
+func (t *test) Progress(stage string) {
+	if t.progress != nil {
+		t.progress(t.declared.Def.Name, stage)
+	}
 }
 
 // Findings makes package gametest report them as it does those in the source of a game in Go.

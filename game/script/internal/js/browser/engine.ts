@@ -5,7 +5,7 @@ import { Reader, Writer } from '../runtime/buffer.ts';
 import type { Linker } from '../runtime/codec.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { current } from './load.ts';
-import { PrivateError } from './private.ts';
+import { PrivateError, whilePredicting } from './private.ts';
 import { LazyProgram } from './state.ts';
 
 /** What package predictor exports for its engine. */
@@ -49,7 +49,7 @@ class Engine implements Host {
   }
 
   explain(thrown: unknown): [text: string, at: string] {
-    if (thrown instanceof PrivateError) return [`${thrown.message}; skip that code if t.predicting is true`, ''];
+    if (thrown instanceof PrivateError) return [`${thrown.message}; ${whilePredicting}`, ''];
     try {
       return [String(thrown), ''];
     } catch {

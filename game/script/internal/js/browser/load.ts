@@ -4,7 +4,7 @@
 import type { Game, Rules } from '../game/rules.ts';
 import { allowed, replacements, type Wrapped } from '../runtime/globals.ts';
 import type { Runtime } from '../runtime/runtime.ts';
-import { isPrivate, PrivateError, privateModule } from './private.ts';
+import { type Hidden, isPrivate, need, PrivateError, privateModule } from './private.ts';
 
 /** All matches of a page share the game's modules, as on a server. This has the runtime of the one that runs. */
 export const current: { runtime?: Runtime } = {};
@@ -53,17 +53,20 @@ export function choose(exported: Game<unknown> | Game<unknown>[], name: string):
 export async function exportOf(wrapped: Wrapped): Promise<Game<unknown> | Game<unknown>[]> {
   let loaded = false;
   let exported: unknown;
-  const hidden = (file: string, ofGames: boolean): object => privateModule(file, () => loaded, ofGames);
+  const hidden = (file: Hidden): object => privateModule(file, () => loaded);
   await wrapped({ take: (value) => void (exported = value), hidden }, ...Object.values(scope()));
   loaded = true;
+  need(exported);
   return exported as Game<unknown>;
 }
 
 /** Runs that code, and returns one of the games with only the rules that prediction needs. */
 export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown>> {
   const game = choose(await exportOf(wrapped), name);
+  need(game);
   const { def, settings, start, input, step, messages, result, inputDelay } = game.rules;
-  for (const needed of [def, step, input?.run]) if (isPrivate(needed)) (needed as () => void)(); // it throws
+  for (const needed of [def, step, input]) need(needed);
+  need(input?.run);
   const rules: Rules<unknown> = {
     def: { ...def, worlds: undefined, worldLine: undefined }, // they need `named`
     settings: settings && { ...settings, run: publicPart(settings.run!) },

@@ -18,14 +18,21 @@ export interface Import {
   readonly from: string;
   readonly written: string;
   readonly to: string;
-  /** It is hidden because it declares other games. */
-  readonly ofGames?: boolean;
+  /** Of one that is hidden; see Hidden. */
+  readonly cause?: string;
 }
 
 export const importsOf = ({ inputs }: Output): Import[] =>
   Object.entries(inputs).flatMap(([from, { imports }]) =>
     imports.map(({ path, original = path }) => ({ from, written: fileOf(original), to: fileOf(path) })),
   );
+
+/** Returns a file with all that it imports, directly or not. */
+export function closureOf(file: string, imports: Import[]): Set<string> {
+  const files = new Set([file]);
+  for (const next of files) for (const { from, to } of imports) if (from === next) files.add(to);
+  return files;
+}
 
 /** Replaces imports by placeholders. The files that they name are not read. */
 export const hide = (hidden: Import[]): Plugin => ({
@@ -36,15 +43,15 @@ export const hide = (hidden: Import[]): Plugin => ({
       const found = hidden.find(({ from, written }) => written === fileOf(path) && resolve(from) === importer);
       return found && { path: home + found.to, namespace, pluginData: found };
     });
-    onLoad({ filter: /./, namespace }, ({ pluginData: { to, ofGames = false } }) => ({
-      contents: `module.exports = overtimeHost.hidden(${JSON.stringify(`./${to}`)}, ${ofGames});`,
+    onLoad({ filter: /./, namespace }, ({ pluginData: { to, cause } }) => ({
+      contents: `module.exports = overtimeHost.hidden(${JSON.stringify({ file: `./${to}`, cause })});`,
     }));
   },
 });
 
 const advice =
-  'A browser loads the game to predict it, and needs its def, its state, input and step. Elsewhere, use such an ' +
-  'import inside a handler, or as one.';
+  'A browser loads the game to predict it, and needs its def, its state, input and step: keep those in files that ' +
+  'players get, under other names. Elsewhere, use such an import inside a handler, or as one.';
 
 /** A page may not compile code, so this loads a game as a browser will, and compiles its codecs. It returns sources. */
 async function precompile(out: Output, loader: (wrapped: Wrapped) => Promise<Game<unknown>>) {

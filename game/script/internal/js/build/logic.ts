@@ -32,7 +32,7 @@ function guardAssignments(out: Output, edit: Edit, names: Set<string>): void {
   }
 }
 
-export async function wrap(out: Output): Promise<{ code: string; map: string }> {
+export async function wrap(out: Output, more?: (edit: Edit) => void): Promise<{ code: string; map: string }> {
   for (const [name, marker] of Object.entries(absent)) {
     const [use] = out.find((node) => isName(node, marker));
     if (!use) continue;
@@ -50,6 +50,7 @@ export async function wrap(out: Output): Promise<{ code: string; map: string }> 
 
   const edit = new Edit(out);
   keepFieldsApart(out, edit);
+  more?.(edit);
   guardAssignments(out, edit, own);
   keepClosuresYoung(edit, out.closures);
   if (now) edit.prepend(`overtimeHost.readsDate?.(${JSON.stringify(out.at(now))}); `);

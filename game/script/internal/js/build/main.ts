@@ -15,6 +15,7 @@ import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
 import { importsOfOthers } from './others.ts';
 import { outlineOf } from './outline.ts';
 import { checkEncoding, configure, Output } from './output.ts';
+import { watchPrivate } from './private.ts';
 import { checkRefusals } from './refusals.ts';
 
 const { input, output } = openChannel();
@@ -54,10 +55,11 @@ async function all<T extends unknown[]>(...work: T): Promise<{ [K in keyof T]: A
 }
 
 const jobs = {
-  async write({ out, link }: { out: string; link: boolean }) {
+  async write({ out, link, hidden }: { out: string; link: boolean; hidden?: Import[] }) {
     mkdirSync(out, { recursive: true });
     const [game] = await all(compileLogic(), writeProgram('engine', out));
-    const [{ code, map }, result] = await all(wrap(game), writeServer(join(out, 'server'), link));
+    const watch = (edit: Edit) => watchPrivate(game, edit, process.argv[2]!, hidden ?? []);
+    const [{ code, map }, result] = await all(wrap(game, watch), writeServer(join(out, 'server'), link));
     writeFileSync(join(out, 'logic.js'), code);
     writeFileSync(join(out, 'logic.js.map'), map);
     writeFileSync(join(out, 'outline.json'), JSON.stringify(outlineOf(game)));
@@ -94,11 +96,17 @@ const jobs = {
   },
 };
 
+const loaderAdvice =
+  "Add with { type: 'bytes' } to the import to get a Uint8Array, or with { type: 'json' } if the file has JSON.";
+
 async function explain(thrown: Error & Partial<BuildFailure>): Promise<object> {
   const { errors = [], message } = thrown;
   const files = errors.flatMap(({ location }) => location?.file ?? []);
   for (const note of errors.flatMap(({ notes }) => notes).filter(({ text }) => text.includes('is built into node'))) {
     note.text = 'Game logic cannot use the modules of Node.js: move that code to a service in server.ts.';
+  }
+  for (const { notes } of errors.filter(({ text }) => text.startsWith('No loader is configured'))) {
+    notes.push({ text: loaderAdvice, location: null });
   }
   try {
     files.forEach(checkEncoding);

@@ -5,16 +5,9 @@ import { choose, exportOf, scope } from '../browser/load.ts';
 import { isPrivate } from '../browser/private.ts';
 import type { Game } from '../game/rules.ts';
 import { Source } from '../node/source.ts';
-import { type Import, importsOf } from './browser.ts';
+import { closureOf, type Import, importsOf } from './browser.ts';
 import { wrap } from './logic.ts';
 import type { Output } from './output.ts';
-
-/** Returns a file with all that it imports, directly or not. */
-function closureOf(file: string, imports: Import[]): Set<string> {
-  const files = new Set([file]);
-  for (const next of files) for (const { from, to } of imports) if (from === next) files.add(to);
-  return files;
-}
 
 /**
  * Returns the imports of the modules that declare other games than the one with a name. It spares those that the module
@@ -34,5 +27,5 @@ export async function importsOfOthers(out: Output, name: string): Promise<Import
   const imports = importsOf(out);
   const needed = closureOf(own, imports);
   const others = games.map(moduleOf).filter((file) => file && !needed.has(file) && !closureOf(file, imports).has(own));
-  return imports.filter(({ to }) => others.includes(to)).map((found) => ({ ...found, ofGames: true }));
+  return imports.filter(({ to }) => others.includes(to));
 }

@@ -5,6 +5,8 @@
  * kept, sent to players, and continued on another node.
  * @module
  */
+// oxlint-disable-next-line typescript/triple-slash-reference -- an ambient declaration cannot be imported
+/// <reference path="./assets.d.ts" />
 export * from './clock.ts';
 export * from './collection.ts';
 export * from './current.ts';

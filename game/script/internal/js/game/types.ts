@@ -227,7 +227,9 @@ export function optional<T>(of: Type<T>): Factory<T | null> {
 export function struct<F extends Record<string, AnyType>>(
   name: string,
   fields: F,
-): Struct<{ [K in keyof F]: Of<F[K]> }> {
+): Struct<{ [K in keyof F]: Of<F[K]> }> & AnyType {
+  // The compiler postpones an argument that calls a generic function whose result is a function, but no intersection.
+  // Without that, the handlers in rules(struct(...), { ... }) would not know their state.
   return structType(name, entriesOf(name, fields, 'struct')) as never;
 }
 

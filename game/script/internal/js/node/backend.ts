@@ -13,7 +13,7 @@ import { withoutStaleHeaders } from './encodings.ts';
 import { type Callable, declare } from './functions.ts';
 import { Listener } from './http.ts';
 import { Questions } from './questions.ts';
-import { Source } from './source.ts';
+import { Source, traceOf } from './source.ts';
 import { urlOf } from './substitute.ts';
 
 /** See maxMessage in package backend. */
@@ -58,7 +58,7 @@ function sendTo(output: number, message: object): void {
   }
 }
 
-/** Returns the text of an exception after the author's lines, or else after those of `site`. */
+/** Returns the text of an exception after its stack. If that lacks the author's lines, those of `site` follow. */
 function explain(source: Source, thrown: unknown, site?: Error): string {
   let text: string;
   try {
@@ -67,8 +67,8 @@ function explain(source: Source, thrown: unknown, site?: Error): string {
   } catch {
     text = 'an exception without a text';
   }
-  const positions = [thrown, site].map((error) => source.positions(error)).find((found) => found.length > 0) ?? [];
-  const at = [...new Set(positions.map(({ file, line }) => `${file}:${line}`))].slice(0, 4).join(' < ');
+  const declared = source.positions(thrown).length > 0 ? [] : source.positions(site);
+  const at = traceOf([...source.frames(thrown), ...declared]);
   return `${at || 'server.ts'}: ${text.slice(0, 2000)}`;
 }
 

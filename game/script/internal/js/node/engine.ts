@@ -7,7 +7,7 @@ import { compileFunction } from 'node:vm';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { Reader } from '../runtime/buffer.ts';
 import { Copies } from '../runtime/copies.ts';
-import { describeAll, gamesOf, Program } from '../runtime/declare.ts';
+import { DeclarationError, describeAll, gamesOf, Program } from '../runtime/declare.ts';
 import type { Wrapped } from '../runtime/globals.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
 import { isVendored } from '../runtime/vendored.ts';
@@ -16,7 +16,7 @@ import { WorkClock } from './clock.ts';
 import { exit, Flag, type Frame, Input, Kind, Output } from './frames.ts';
 import { guardGlobals, type Loaded, loadGuarded } from './guards.ts';
 import { acceptDebugger, inlineSourceMap } from './inspect.ts';
-import { Source } from './source.ts';
+import { Source, traceOf } from './source.ts';
 import { setRunning, Slot, watch, type Watched } from './watchdog.ts';
 
 /** Responses wait for those of further requests for up to so many ms. */
@@ -146,13 +146,15 @@ function readText(input: Input): string {
   return new TextDecoder().decode(from.bytes.subarray(start, end));
 }
 
-function load(filename: string, bundle: string, source: Source, comment: string): Promise<Loaded> {
+function load(
+  filename: string, bundle: string, source: Source, comment: string, running: () => Runtime | undefined,
+): Promise<Loaded> {
   const run = compileFunction(bundle + comment, ['overtimeHost'], { filename }) as Wrapped;
   const own = bundle.split('\n').filter((line, i) => {
     const file = source.own(i, line.length)?.file;
     return file && !isVendored(file);
   });
-  return loadGuarded(run, own.join('\n'));
+  return loadGuarded(run, own.join('\n'), () => running()?.tick?.predicting === true);
 }
 
 function programsOf({ exported, readsDate }: Loaded): Program[] {
@@ -186,7 +188,7 @@ async function main(channel: Channel): Promise<void> {
   setRunning(progress, -1);
   try {
     guardGlobals(() => engine.runtime);
-    const loaded = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '');
+    const loaded = await load(path, bundle, source, inspected ? inlineSourceMap(map) : '', () => engine.runtime);
     const programs = programsOf(loaded);
     engine.searches = loaded.searches;
     outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
@@ -194,8 +196,9 @@ async function main(channel: Channel): Promise<void> {
     const watched = programs.some((program) => program.watchCopies(copies));
     engine.runtime = new Runtime(programs, engine, watched ? copies : undefined, checked);
   } catch (thrown) {
-    const [text, at] = source.explain(thrown);
-    outcome = [Kind.Unfit, at ? `${at.split(' < ')[0]}: ${text}` : text];
+    const [text, stack] = source.explain(thrown);
+    const at = thrown instanceof DeclarationError ? traceOf(source.positions(thrown).slice(0, 1)) : stack;
+    outcome = [Kind.Unfit, at ? `${at}: ${text}` : text];
   }
   progress[Slot.Serial] = 0;
   engine.out.send(0, outcome[0], residentKiB(), outcome[1]);

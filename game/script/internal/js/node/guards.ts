@@ -109,11 +109,14 @@ export interface Loaded {
  * Runs a game's code. The globals and the author's variables are then read-only. What packages export stays writable,
  * also under a name of the author's, because much of it is scratch space. `own` is the author's code.
  */
-export async function loadGuarded(run: Wrapped, own: string): Promise<Loaded> {
+export async function loadGuarded(run: Wrapped, own: string, predicting: () => boolean): Promise<Loaded> {
   const game: Loaded = { exported: undefined, searches: [] };
   const host: GameHost = {
     take: (value) => void (game.exported = value),
     readsDate: (at) => void (game.readsDate = at),
+    usesPrivate(problem) {
+      if (predicting()) throw new TypeError(problem);
+    },
   };
   const variables = await new Promise<Awaited<ReturnType<Wrapped>>>((done, fail) => {
     process.on('unhandledRejection', fail).on('beforeExit', () => fail(new Error('a module awaits what never comes')));

@@ -3,8 +3,15 @@
 import { SourceMap, type SourceMapping } from 'node:module';
 import { DeclarationError, type Position } from '../runtime/declare.ts';
 
-/** How many of the author's lines a message names. */
-const maxPositions = 4;
+const packages = 'node_modules/';
+
+const inPackage = ({ file }: Position): boolean => file.includes(packages);
+
+/** Returns positions as a message names them. Those in packages begin at the last node_modules. */
+export function traceOf(positions: Position[]): string {
+  const named = positions.map(({ file, line }) => `${file.slice(Math.max(0, file.lastIndexOf(packages)))}:${line}`);
+  return [...new Set(named)].filter((at) => !at.startsWith(`${packages}overtime/`)).join(' < ');
+}
 
 const readOnlyAdvice =
   "a module's variables, the instances in them and static fields are read-only, since all matches share them and a " +
@@ -22,22 +29,37 @@ export class Source {
 
   /** Returns the positions of an error's stack that are not in a package, innermost first. */
   positions(error: unknown): Position[] {
+    return this.frames(error).filter((position) => !inPackage(position));
+  }
+
+  /** Is `positions` with those in packages, whether they are in the bundle or Node.js has loaded them. */
+  frames(error: unknown): Position[] {
     const site = error instanceof DeclarationError ? error.site : error;
     const found: Position[] = [];
     for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
       const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
-      if (!line || !frame.includes(`${this.inStacks}:${line}:`)) continue;
-      const position = this.own(Number(line) - 1, Number(column) - 1);
-      if (position) found.push(position);
+      if (!line) continue;
+      if (frame.includes(`${this.inStacks}:${line}:`)) {
+        const position = this.original(Number(line) - 1, Number(column) - 1);
+        if (position) found.push(position);
+      } else {
+        const [file] = /node_modules\/.*(?=:\d+:\d+\)?$)/.exec(frame.replaceAll('\\', '/')) ?? [];
+        if (file) found.push({ file, line: Number(line) });
+      }
     }
     return found;
   }
 
   /** Returns the author's position for one in the bundle, which counts from 0. Code of packages has none. */
   own(line: number, column: number): Position | undefined {
+    const position = this.original(line, column);
+    return position && !inPackage(position) ? position : undefined;
+  }
+
+  private original(line: number, column: number): Position | undefined {
     this.map ??= new SourceMap(JSON.parse(this.readMap()));
     const { originalSource: file, originalLine = 0 }: Partial<SourceMapping> = this.map.findEntry(line, column);
-    return file && !file.includes('node_modules/') ? { file, line: originalLine + 1 } : undefined;
+    return file ? { file, line: originalLine + 1 } : undefined;
   }
 
   /** Is Host.explain. */
@@ -51,7 +73,6 @@ export class Source {
     if (/read.only (property|variable)|is not extensible|Cannot (delete|redefine) property|sealed array/.test(text)) {
       text += ` (${readOnlyAdvice})`;
     }
-    const at = new Set(this.positions(thrown).map(({ file, line }) => `${file}:${line}`));
-    return [text, [...at].slice(0, maxPositions).join(' < ')];
+    return [text, traceOf(this.frames(thrown))];
   }
 }

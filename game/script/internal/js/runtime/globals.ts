@@ -12,7 +12,9 @@ export interface GameHost {
   /** Is told of a position at which the author's code reads `Date.now`. */
   readsDate?(at: string): void;
   /** Returns the exports of a private file, or of one of other games, in a browser. */
-  hidden?(file: string, ofGames: boolean): object;
+  hidden?(file: { file: string; cause?: string }): object;
+  /** Precedes each use of what a private file declares, in a build for tests. `problem` is for one in a prediction. */
+  usesPrivate?(problem: string): void;
 }
 
 /** Runs that code. It returns the values of the author's modules' variables, and of those that they import. */

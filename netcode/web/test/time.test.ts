@@ -35,7 +35,7 @@ test('an input delay is never more than a round trip and a tick', () => {
   for (const [rtt, want] of [[200, 3], [0, 1]] as const) {
     const clock = new Clock(30);
     clock.pong(clock.ping(1000), { tick: 100, fracUs: 0, heldUs: 0, latenessMs: 0 } as never, 1000 + rtt);
-    clock.restart();
+    clock.restart(130, 2000);
     clock.pong(clock.ping(2000), { tick: 130, fracUs: 0, heldUs: 0, latenessMs: 0 } as never, 2000 + rtt);
     assert.equal(Math.round(clock.inputTick(3000)! - clock.drawnTick(3000, 3)!), want);
   }

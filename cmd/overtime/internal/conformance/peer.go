@@ -37,6 +37,7 @@ type peer struct {
 	greeted, welcomed, closed bool
 	silent                    bool // nothing is sent, as by a frozen node
 	losesLeave                bool // it falls silent at a leave
+	losesPings                bool
 	departed                  bool // the player was transferred, so the script is another match now
 	hello                     schema.Hello
 	issued                    schema.Welcome
@@ -167,7 +168,7 @@ func (p *peer) receive(m *wire.ClientMessage) {
 	if p.ackMessage = max(p.ackMessage, m.AckMessage()); p.ackMessage > s.message {
 		t.notice("the client acknowledged message %d, but only %d were sent", p.ackMessage, s.message)
 	}
-	if ping := m.Ping(); ping != 0 {
+	if ping := m.Ping(); ping != 0 && !p.losesPings {
 		p.write(p.writer.Pong(schema.Pong{Client: ping, Tick: now, FracMicros: uint32(fraction.Microseconds())}))
 	}
 	if m.Keyframe() {

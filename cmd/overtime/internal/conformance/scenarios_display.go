@@ -3,6 +3,7 @@ package conformance
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 )
@@ -55,8 +56,17 @@ func share(list []drawn, f func(i int, d drawn) bool) float64 {
 }
 
 func interpolation(t *trial) {
-	d, _ := t.script().play("interpolation")
-	list := watchRunner(d)
+	d, p := t.script().play("interpolation")
+	checkInterpolated(d)
+	p.jump(d, earlier)
+	checkInterpolated(d)
+}
+
+// earlier is how far a restore takes the match back: nearly to its start.
+const earlier = -30 * time.Second
+
+func checkInterpolated(d *driver) {
+	t, list := d.t, watchRunner(d)
 	step := float64(runnerX(1))
 	if share(list, func(_ int, d drawn) bool { return d.x != step*float64(int(d.x/step)) }) < 0.5 {
 		t.fail("a moving row is drawn only at the positions of state frames")
@@ -77,10 +87,14 @@ func prediction(t *trial) {
 	s.populate = func(r *game.Rows, tick uint32) {
 		r.Add(game.All, runnerID, kindRunner, scriptPlayer, int32(tick)*step, 500)
 	}
-	d, _ := s.play("prediction")
+	d, p := s.play("prediction")
 	ahead := func(_ int, d drawn) bool { lead := d.x/float64(step) - float64(d.tick); return lead > 0.5 && lead < 12 }
 	if share(watchRunner(d), ahead) < 0.7 {
 		t.fail("the player's own row is not drawn a few ticks ahead of the newest state")
+	}
+	p.jump(d, earlier)
+	if share(watchRunner(d), ahead) < 0.7 {
+		t.fail("after the match has gone back, the player's own row is not drawn a few ticks ahead of it")
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	flatbuffers "github.com/google/flatbuffers/go"
 
@@ -25,6 +26,7 @@ var streamScenarios = []Scenario{
 	{Name: "frames", About: "decodes the frames of the server's encoder", run: vectors("frames.json")},
 	{Name: "mistakes", About: "avoids the typical mistakes of a decoder", run: vectors("mistakes.json")},
 	{Name: "input", About: "sends one sample per tick in time, and acknowledges frames", run: input, timed: true},
+	{Name: "restore", About: "plays on when the tick jumps at a new connection", run: restore, timed: true},
 	{Name: "malformed", About: "survives malformed messages", run: malformed},
 	{Name: "wrong-hash", About: "discards a frame with a wrong hash and asks for a keyframe", run: wrongHash},
 	{Name: "texts", About: "forgets the ids of texts at every welcome", run: texts},
@@ -165,6 +167,50 @@ func input(t *trial) {
 			t.fail("samples are for %+d ticks from the tick in which they arrive, want the next few ticks", lead)
 		}
 	})
+}
+
+// jump breaks a connection, and moves the match by a time, as a restore does. The next connection gets its first
+// frames before any pong.
+func (p *peer) jump(d *driver, by time.Duration) *peer {
+	s := p.s
+	p.cut()
+	next := s.home.accept("the client did not reconnect after its connection broke")
+	s.t.locked(func() {
+		p.streaming, next.losesPings = false, true
+		s.began = s.began.Add(-by)
+		s.epoch++
+	})
+	next.welcome()
+	next.stream()
+	s.t.await(fmt.Sprint("the client reports no state frames after the match has jumped by ", by), func() bool {
+		tick := d.last("frame").Tick
+		return tick > next.issued.Tick+5 && tick <= next.tick
+	})
+	s.t.locked(func() { next.losesPings = false })
+	return next
+}
+
+func restore(t *trial) {
+	d, p := t.script().play("")
+	t.await("the client sends no samples", func() bool { return len(p.samples) > 5 })
+	for _, by := range []time.Duration{20 * time.Minute, -10 * time.Minute, -3 * time.Second} {
+		p = p.jump(d, by)
+		d.awaitFrames(2*scriptHz, "state frames stopped")
+		t.locked(func() {
+			passed, inTime := int(p.tick-p.issued.Tick), 0
+			for _, x := range p.samples {
+				if lead := int(x.Tick) - int(x.at); lead >= -scriptHz/4 && lead <= scriptHz/4 {
+					inTime++
+				}
+			}
+			if inTime < passed/2 {
+				t.fail("after the match has jumped by %v, %d samples came in time in %d ticks", by, inTime, passed)
+			}
+			if acks := len(p.ackTicks); acks < passed/4 {
+				t.fail("after the match has jumped by %v, %d of %d frames were acknowledged", by, acks, passed)
+			}
+		})
+	}
 }
 
 // checkRunner checks the default row in every frame that the driver has printed.

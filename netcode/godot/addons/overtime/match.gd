@@ -352,7 +352,7 @@ func _on_welcomed(fresh: OvertimeWelcome) -> void:
 		_state.reset() # another node starts with keyframes
 	_state.resuming = true
 	_timeline.restart()
-	_clock.restart()
+	_clock.restart(fresh.tick, Time.get_ticks_usec() / 1e6)
 	_history.texts.clear()
 	_quiet = _Quiet.new(fresh.ticks_per_second, fresh.ticks_per_frame)
 	prediction._welcomed(same_layout)

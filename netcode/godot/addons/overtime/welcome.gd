@@ -41,6 +41,7 @@ var seats: int
 
 ## For the client itself; see Welcome in schema/protocol.fbs.
 var epoch: int
+var tick: int
 var resume_token: String
 var standby: String
 var redundancy: bool
@@ -61,6 +62,7 @@ func _init(message: _Reader, w: int) -> void:
 	team = message.u32(w, 4)
 	is_spectator = message.u8(w, 5)
 	epoch = message.u32(w, 6)
+	tick = message.u32(w, 7)
 	ticks_per_second = message.u8(w, 8)
 	ticks_per_frame = message.u8(w, 9)
 	game = message.text(w, 10)

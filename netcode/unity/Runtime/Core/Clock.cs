@@ -35,6 +35,7 @@ namespace Overtime
         private double frame;  // the usual time between two polls, for which a sample that is due may wait
         private double movedAt;
         private bool isTimed; // a pong has ever been read on time
+        private bool isGuessed; // the input tick, from a welcome
 
         public Clock(int hz) => this.hz = hz;
 
@@ -50,6 +51,8 @@ namespace Overtime
         /// </summary>
         private double Covered =>
             Math.Min(jitter, Math.Max(PlainJitter, MaxLag - RoundTrip - screen - bias - (1.0 / hz)));
+
+        private double Margin => Math.Max(Covered + bias, Math.Clamp(slower, 0, MaxJitter) + MinJitter + frame);
 
         /// <summary>The value of a ping: milliseconds, and never 0.</summary>
         public static uint Ping(double now) => Math.Max(1, unchecked((uint)(long)(now * 1000)));
@@ -74,8 +77,16 @@ namespace Overtime
             return (now - passed, Math.Max(0, InputTick + (passed * hz) - early ?? 0));
         }
 
-        /// <summary>Forgets the server's clock, because a new connection may lead to another node.</summary>
-        public void Restart() => pongs.Clear();
+        /// <summary>
+        /// Takes the tick of a welcome. Forgets the server's clock, because a new connection may lead to another node.
+        /// If the match has jumped, as by a restore, that tick counts until the first pong.
+        /// </summary>
+        public void Restart(uint tick, double now)
+        {
+            pongs.Clear();
+            double target = tick + ((movedAt - now + RoundTrip + Margin) * hz) + 1; // as of the last Advance
+            if (InputTick is double old && Math.Abs(target - old) > SnapError) (InputTick, isGuessed) = (target, true);
+        }
 
         public void Pong(ReadOnlySpan<byte> pong, double now)
         {
@@ -85,7 +96,7 @@ namespace Overtime
                 (BinaryPrimitives.ReadUInt32LittleEndian(pong[8..]) / 1e6);
             double offset = server - now + (trip / 2);
             // Each estimate is right to within half its round trip. A contradiction means that the server lost ticks.
-            if (Math.Abs(offset - best.Offset) > ((trip + best.Trip) / 2) + MinJitter) Restart();
+            if (Math.Abs(offset - best.Offset) > ((trip + best.Trip) / 2) + MinJitter) pongs.Clear();
             if (pongs.Count == KeptPongs) pongs.RemoveAt(0);
             double before = best.Offset;
             var punctual = best = (trip, offset, Waited(now));
@@ -129,12 +140,12 @@ namespace Overtime
             movedAt = now;
             InputTick += passed;
             if (pongs.Count == 0) return;
-            double margin = Math.Max(Covered + bias, Math.Clamp(slower, 0, MaxJitter) + MinJitter + frame);
-            double target = ((now + best.Offset + (best.Trip / 2) + margin) * hz) + 1;
+            double target = ((now + best.Offset + (best.Trip / 2) + Margin) * hz) + 1;
             double error = target - (InputTick ?? double.NegativeInfinity);
-            InputTick = Math.Abs(error) > SnapError
+            InputTick = isGuessed || Math.Abs(error) > SnapError
                 ? target
                 : InputTick + Math.Clamp(error, -MaxDrift * passed, MaxDrift * passed);
+            isGuessed = false;
         }
 
         /// <summary>Takes how late the newest sample was. Twice in a row is no stall.</summary>

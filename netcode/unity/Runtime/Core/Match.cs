@@ -320,7 +320,7 @@ namespace Overtime
             BindTypes(); // also with the same tables: the description may be another
             state!.Resume();
             timeline!.Restart();
-            clock!.Restart();
+            clock!.Restart(welcome.Tick, options.Now());
             History!.Texts.Clear();
             (ackedMessage, ackedTick, sampledTick, pings) = (0, 0, 0, 0);
             quiet = new Quiet(welcome.TicksPerSecond, welcome.TicksPerFrame);

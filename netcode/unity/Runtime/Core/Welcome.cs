@@ -25,6 +25,7 @@ namespace Overtime
         /// <summary>The types that <see cref="Contract"/> compares, by path; null if the server does not say.</summary>
         internal readonly Dictionary<string, string>? Types;
         internal readonly bool Redundancy;
+        internal readonly uint Tick;
 
         internal Welcome(Table w)
         {
@@ -33,6 +34,7 @@ namespace Overtime
             (Game, Resume, MapHash, Standby) = (w.Text(10), w.Text(12), w.Text(13), w.Text(19));
             (Seats, Sample, Command, Message) = (Math.Max(w.U8(14), w.U32(21)), w.U32(15), w.U32(16), w.U32(17));
             (Redundancy, GameVersion) = (w.U8(23) != 0, w.U32(25));
+            Tick = w.U32(7);
             CommandLimit = (int)Math.Clamp((long)w.U32(26), Limits.Command, Limits.LargePayload);
             if (TicksPerSecond == 0 || TicksPerFrame == 0) throw new InvalidDataException("the tick rate is 0");
             Tables = new Kind[w.Count(11, Limits.Kinds)];

@@ -641,7 +641,7 @@ export class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
       this.time = new MatchTime();
     }
     this.picture.resumed(this.playback ? this.state.epoch : w.epoch); // rows move on from one span to the next
-    this.clock.restart();
+    this.clock.restart(w.tick, this.ms);
     this.steering.restart();
     this.all.know(w.kinds.map((k) => k.name));
     this.handover.welcomed(w.match);

@@ -124,9 +124,13 @@ export class Clock {
     return tick === undefined ? undefined : tick - Math.min(inputDelay, this.ticks(this.lastTrip) + 1);
   }
 
-  /** Forgets pings under way and old measures: a new connection may lead elsewhere. What is known about the network stays. */
-  restart(): void {
+  /**
+   * Takes the tick of a welcome. Forgets pings under way and old measures: a new connection may lead elsewhere. What is
+   * known about the network stays.
+   */
+  restart(tick: number, now: number): void {
     this.sent.clear();
     this.measures = [];
+    this.lead.welcomed(tick, now, this.ticks(this.lastTrip));
   }
 }

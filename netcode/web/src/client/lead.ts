@@ -38,6 +38,7 @@ export class Lead {
   private late = 0; // of the newest controls, as last reported
   private local = 0; // ms
   private tick: number | undefined; // at that time
+  private isGuessed = false; // from a welcome
 
   constructor(private readonly hz: number) {
     this.jitter = this.sure = this.of(MIN_JITTER);
@@ -77,6 +78,20 @@ export class Lead {
     return Math.min(this.jitter, Math.max(this.of(PLAIN_JITTER), room));
   }
 
+  /** Notes the tick of a welcome. If the match has jumped, as by a restore, that counts until the first pong. */
+  welcomed(tick: number, now: number, trip: number): void {
+    const lived = this.at(now, undefined, trip);
+    const goal = this.goal(tick + trip, trip);
+    if (lived === undefined || Math.abs(goal - lived) <= MAX_ERROR) return;
+    this.tick = goal;
+    this.isGuessed = true;
+  }
+
+  private goal(arrival: number, trip: number): number {
+    const least = Math.min(this.slower, this.of(MAX_JITTER)) + this.of(MIN_JITTER);
+    return arrival + Math.max(this.covered(trip) + this.bias, least) + 1;
+  }
+
   /**
    * The tick to live in, given the server's tick when a ping that is sent now arrives, and the round trip. While that
    * is unknown it passes on, and is undefined if it never was known. now in ms.
@@ -86,8 +101,9 @@ export class Lead {
     this.local = now;
     if (this.tick !== undefined) this.tick += passed;
     if (arrival === undefined) return this.tick;
-    const least = Math.min(this.slower, this.of(MAX_JITTER)) + this.of(MIN_JITTER);
-    const goal = arrival + Math.max(this.covered(trip) + this.bias, least) + 1;
+    const goal = this.goal(arrival, trip);
+    if (this.isGuessed) this.tick = goal;
+    this.isGuessed = false;
     const off = goal - (this.tick ??= goal);
     return (this.tick = Math.abs(off) > MAX_ERROR ? goal : this.tick + clamp(off, -MAX_SPEED * passed, MAX_SPEED * passed));
   }

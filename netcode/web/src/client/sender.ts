@@ -44,6 +44,7 @@ export class Sender {
     this.commands.restart(w.command, !seat);
     this.commandRate = w.commandRate ?? 0;
     this.keyframeAsked = -Infinity;
+    this.ackedTick = Math.min(this.ackedTick, w.tick); // the match may have gone back
   }
 
   /** Drops all that was for the match before a transfer. */

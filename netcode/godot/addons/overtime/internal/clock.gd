@@ -29,6 +29,7 @@ var _trips: Array[float] = []
 var _offsets: Array[float] = []
 var _punctual_trips: Array[float] = [] # INF for a pong that may have waited for the program
 var _is_timed := false # a pong has ever been read on time
+var _is_guessed := false # the input tick, from a welcome
 var _trip := 0.0 # of the fastest ping, whose estimate is the most accurate
 var _offset := 0.0
 var _fastest_frame := INF
@@ -53,8 +54,17 @@ static func ping(now: float) -> int:
 	return maxi(1, int(now * 1000) & 0xffffffff)
 
 
-## Forgets the server's clock, because a new connection may lead to another node.
-func restart() -> void:
+## Takes the tick of a welcome. Forgets the server's clock, because a new connection may lead to another node. If the
+## match has jumped, as by a restore, that tick counts until the first pong.
+func restart(tick: int, now: float) -> void:
+	_forget_pongs()
+	var target := tick + (_moved_at - now + round_trip + _margin()) * _hz + 1 # as of the last advance
+	if is_finite(input_tick) and absf(target - input_tick) > SNAP_ERROR:
+		input_tick = target
+		_is_guessed = true
+
+
+func _forget_pongs() -> void:
 	_trips.clear()
 	_offsets.clear()
 	_punctual_trips.clear()
@@ -67,7 +77,7 @@ func pong(bytes: PackedByteArray, at: int, now: float) -> void:
 	var offset := bytes.decode_u32(at + 4) / _hz + bytes.decode_u32(at + 8) / 1e6 - now + trip / 2
 	# Each estimate is right to within half its round trip. A contradiction means that the server lost ticks.
 	if absf(offset - _offset) > (trip + _trip) / 2 + MIN_JITTER:
-		restart()
+		_forget_pongs()
 	if _trips.size() == KEPT_PONGS:
 		_trips.pop_front()
 		_offsets.pop_front()
@@ -131,13 +141,17 @@ func advance(now: float) -> void:
 	input_tick += passed
 	if _trips.is_empty():
 		return
-	var margin := maxf(_covered() + _bias, clampf(_slower, 0, MAX_JITTER) + MIN_JITTER + _frame)
-	var target := (now + _offset + _trip / 2 + margin) * _hz + 1
+	var target := (now + _offset + _trip / 2 + _margin()) * _hz + 1
 	var error := target - input_tick
-	if absf(error) > SNAP_ERROR:
+	if _is_guessed or absf(error) > SNAP_ERROR:
 		input_tick = target
 	else:
 		input_tick += clampf(error, -MAX_DRIFT * passed, MAX_DRIFT * passed)
+	_is_guessed = false
+
+
+func _margin() -> float:
+	return maxf(_covered() + _bias, clampf(_slower, 0, MAX_JITTER) + MIN_JITTER + _frame)
 
 
 ## The jitter that the lead covers. Lag compensation must reach back over the round trip, the lead and the screen's

@@ -137,6 +137,7 @@ func (p *planner) freeSeats() int {
 // seatOffline gives a seat to a player who has no connection yet, unless they have one.
 func (p *planner) seatOffline(who journal.Join) {
 	if s := p.ids[who.ID]; s != nil && !s.who.Spectator {
+		s.used = false
 		return
 	}
 	p.kick(who.ID, []byte(TransferredText), false)

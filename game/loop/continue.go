@@ -110,6 +110,7 @@ func (p *planner) adopt(until uint32) {
 			number: c.number, id: c.who.ID, who: who, away: !c.online, issued: c.generation + 1, spent: c.generation,
 			command: c.command, message: message, samples: inputBuffer{recv: c.ack, ack: c.ack, given: c.last.Seq},
 			saidAck: c.ack, saidMessage: message, yielded: p.core.saves.HasYielded(c.number),
+			used:     message > 0 || c.ack > 0 || c.command > 0 || c.generation > 1,
 			expected: c.online || p.core.tick-c.gone < ticks(recentlyOnline, p.core.head.Hz),
 		})
 	}

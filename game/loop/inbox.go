@@ -17,6 +17,10 @@ type Attach struct {
 
 	Message uint32 // with a resume token: the last reliable message that the client has processed
 
+	// Fresh says that the client has had no welcome from this match, as after a reload. It does not get the messages
+	// that wait for an earlier client of the seat.
+	Fresh bool
+
 	// Replace is a lease, or 0. If the player has a seat with it, they leave that seat and take a new one in its team,
 	// even in a locked match.
 	Replace uint64

@@ -171,6 +171,9 @@ func staleToken(t *trial) {
 	s.home.accept("the client did not reconnect after its connection broke").close(schema.CloseResumeToken, "")
 	p = s.home.accept("the client did not try its player token after 4006")
 	p.expectToken(playerToken, "after 4006")
+	if p.hello.Epoch == 0 {
+		t.fail("the hello after 4006 has no epoch, so a server takes it for a new client and drops its messages")
+	}
 	t.locked(func() { s.sample, s.command = 500, 7 })
 	playAgain(d, p, "entering with the player token")
 	p.say("command a")

@@ -26,9 +26,9 @@ namespace Overtime
             BeginTable(13, hello);
             Field(0, 1); // version
             int text = Field(resume ? 2 : 1, 0);
+            if (epoch != 0) Field(3, epoch);
             if (resume)
             {
-                Field(3, epoch);
                 Field(4, tick);
                 Field(5, hash);
                 Field(6, message);

@@ -94,7 +94,8 @@ export class Entry {
   /** The first message of a connection. */
   hello(): Uint8Array<ArrayBuffer> {
     const { resume, token, o: { clientVersion } } = this;
-    return encode({ hello: { ...(resume ? { ...this.has(), resume } : { token }), clientVersion } });
+    const has = this.has();
+    return encode({ hello: { ...(resume ? { ...has, resume } : { token, epoch: has.epoch }), clientVersion } });
   }
 
   /** Takes a new resume token, if there is one. */

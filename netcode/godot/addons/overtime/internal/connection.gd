@@ -430,9 +430,9 @@ func _poll_candidate(link: Link) -> void:
 		var version: int = client_version.call()
 		if resume_token:
 			var held: PackedInt64Array = progress.call()
-			socket.send(Writer.hello(resume_token, PackedInt64Array([_epoch]) + held, version))
+			socket.send(Writer.hello(resume_token, _epoch, held, version))
 		else:
-			socket.send(Writer.hello(token, [], version))
+			socket.send(Writer.hello(token, _epoch, [], version))
 	var message := socket.receive()
 	while message:
 		_note(socket, message)

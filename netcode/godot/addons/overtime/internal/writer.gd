@@ -10,12 +10,12 @@ static var _samples_head: PackedByteArray
 var _out := StreamPeerBuffer.new()
 
 
-## [param resumed] holds the epoch, tick, view hash and last message of a resume; it is empty for a player token.
-static func hello(token: String, resumed: PackedInt64Array, client_version := 0) -> PackedByteArray:
+## [param resumed] holds the tick, view hash and last message of a resume; it is empty for a player token.
+static func hello(token: String, epoch: int, resumed: PackedInt64Array, client_version := 0) -> PackedByteArray:
 	var w := Writer.new()
-	var fields: Dictionary[int, int] = {0: 1}
+	var fields: Dictionary[int, int] = {0: 1, 3: epoch}
 	for i: int in resumed.size():
-		fields[3 + i] = resumed[i]
+		fields[4 + i] = resumed[i]
 	fields[7] = 1 # roster_changes
 	fields[9] = 1 # quiet
 	fields[10] = 1 # extended_kinds

@@ -141,6 +141,7 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 				return nil, mistake(inner.path, "another field is also called "+name+" in clients; rename one")
 			}
 		}
+		marksPlayer := m.isPlayerVariant()
 		if inner.variant = m.isVariantOf(n); inner.variant {
 			m.show.words &^= wordPlayer // it is about the struct around the pointer
 		}
@@ -148,7 +149,7 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 		if err != nil {
 			return nil, err
 		}
-		child.name = name
+		child.name, child.marksPlayer = name, marksPlayer
 		s.members = append(s.members, child)
 	}
 	return s, nil

@@ -122,6 +122,8 @@ type shown struct {
 	guard   *guard
 	members []*shown // of a struct
 	table   *table   // of a container
+
+	marksPlayer bool // it is a variant that makes the struct around it its owner's own element
 }
 
 // ref locates a scalar in the element, or in the map key, that is being visited at some depth.

@@ -16,7 +16,8 @@ type shape struct {
 	Optional bool   // a player may have the enclosing value without this one
 	Linear   bool
 	ID       bool // the member identifies its element
-	Player   bool // the member, or the key of the map, is a player's number
+	Player   bool // the member, or the key of the map, is a player's number; a pointer marks a player's own element
+	Owner    bool // the member is the number of the player who owns its element
 	Predict  bool
 	Spatial  bool // a vector or a rotation, whose Members are its components
 	Members  []*shape
@@ -37,7 +38,8 @@ func typeShape(n *node) *shape {
 // shapeOf describes a value. seen is the guard of whoever has the value at all.
 func shapeOf(s *shown, seen *guard) *shape {
 	out, t := typeShape(s.node), s.table
-	out.Linear, out.Player = s.tag.has(wordLinear), s.tag.has(wordPlayer)
+	out.Linear, out.Player = s.tag.has(wordLinear), s.tag.has(wordPlayer) || s.marksPlayer
+	out.Owner = s.tag.has(wordOwner)
 	out.Spatial = t == nil && s.tag.has(spatialWords)
 	switch {
 	case t != nil:

@@ -162,7 +162,9 @@ func csharpState(n *node, owner string) (typ, descriptor string) {
 			typ, descriptor = alias, fmt.Sprintf("__Type.Named(%s, n => (%s)n, v => (%s)v)", descriptor, alias, typ)
 		}
 	}
-	if n.mine != "" {
+	if n.mine == "owner" {
+		descriptor = fmt.Sprintf("__Type.Owned(%s, %d, %s)", descriptor, n.rank, strings.Join(n.ownership(), ", "))
+	} else if n.mine != "" {
 		descriptor = fmt.Sprintf("__Type.Mine(%s, byKey: %t, rank: %d)", descriptor, n.mine == "key", n.rank)
 	}
 	switch {

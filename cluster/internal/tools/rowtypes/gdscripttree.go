@@ -133,7 +133,10 @@ func gdDescriptor(n *node) (descriptor string) {
 		_, constant := gdScalar(n)
 		descriptor = "_Type.new(" + constant + ")"
 	}
-	if n.mine != "" {
+	if n.mine == "owner" {
+		names := n.ownership()
+		descriptor += fmt.Sprintf(".as_owned(%d, %s, [%s])", n.rank, names[0], strings.Join(names[1:], ", "))
+	} else if n.mine != "" {
 		descriptor += fmt.Sprintf(".as_mine(%t, %d)", n.mine == "key", n.rank)
 	}
 	if n.Optional {

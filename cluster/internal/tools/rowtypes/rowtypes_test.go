@@ -162,6 +162,24 @@ func TestOwnElementIsInAnyListOfItsClass(t *testing.T) {
 		"of_list(_FriendState._describe())")
 }
 
+func TestOwnElementIsMarkedByItsVariant(t *testing.T) {
+	type stats struct {
+		HP int32 `show:"all"`
+	}
+	type entity struct {
+		ID    uint32 `show:"id"`
+		Owner uint32 `show:"owner"`
+		Mage  *stats `show:"player"`
+		Rat   *stats `show:"all"`
+	}
+	type state struct {
+		Entities []entity `show:"all"`
+	}
+	def := structs.Rules[state]{Def: game.Def{Name: "den", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
+	wantIn(t, GDScript(def, plain), "var me: _EntityState\n", `.as_owned(6, "owner", ["mage"])`)
+	wantIn(t, CSharp(def, plain), "Den.EntityState? Me", `Owned(Den.EntityState.Descriptor, 6, "owner", "mage")`)
+}
+
 func wantIn(t *testing.T, source []byte, texts ...string) {
 	t.Helper()
 	for _, text := range texts {

@@ -17,13 +17,13 @@ type node struct {
 	Kind                 reflect.Kind
 	Optional, Linear     bool
 	ID, Player, Predict  bool
-	Spatial              bool
+	Spatial, Owner       bool
 	Members              []*node
 	Key, Elem            *node
 
 	class *class // of a struct
 	enum  *enum  // of a named integer or string
-	mine  string // on the elements among which the player has their own: "id" or "key" says where their number is
+	mine  string // on the elements among which the player has their own: "id", "key" or "owner" has their number
 	rank  int    // of such elements: State.me is taken from those with the highest that have the player
 }
 
@@ -119,7 +119,9 @@ func offerAsMine(container *node) {
 	switch {
 	case slices.ContainsFunc(elem.Members, func(m *node) bool { return m.Player && m.ID }):
 		elem.mine, elem.rank = "id", rankByID
-	case container.Player && elem.class != nil:
+	case len(elem.ownership()) > 1:
+		elem.mine, elem.rank = "owner", rankByID
+	case container.Player && container.Kind != reflect.Pointer && elem.class != nil:
 		elem.mine, elem.rank = "key", rankByKey
 	default:
 		return
@@ -130,6 +132,22 @@ func offerAsMine(container *node) {
 	if container.Predict {
 		elem.rank += rankPredicted
 	}
+}
+
+// ownership returns the quoted names of the member with an element's owner, and of the variants that make it the
+// owner's own element. It returns nil if there is no owner.
+func (n *node) ownership() []string {
+	i := slices.IndexFunc(n.Members, func(m *node) bool { return m.Owner && m.Elem == nil })
+	if i < 0 {
+		return nil
+	}
+	names := []string{quote(n.Members[i].Field)}
+	for _, m := range n.Members {
+		if m.Player && m.Kind == reflect.Pointer {
+			names = append(names, quote(m.Field))
+		}
+	}
+	return names
 }
 
 // chooseMine gives State.me the class of the first candidate with the highest rank, and drops those of other classes.

@@ -12,6 +12,8 @@ var _is_optional := false
 var _is_mine := false
 var _is_mine_by_key := false
 var _mine_rank := 0
+var _owner := &"" # the property with the owner, of elements that are not known by their id or key
+var _own_variants: Array[StringName] = []
 
 
 func _init(builtin: int) -> void:
@@ -49,6 +51,16 @@ func as_mine(by_key: bool, rank: int) -> OvertimeStateType:
 	_is_mine_by_key = by_key
 	_mine_rank = rank
 	return self
+
+
+## Like [method as_mine], for the element that the player owns, and that has one of some variants.
+func as_owned(rank: int, owner: String, variants: Array[String]) -> OvertimeStateType:
+	for member: Array in _members:
+		if member[0] == owner:
+			_owner = member[1]
+		elif member[0] in variants:
+			_own_variants.append(member[1])
+	return as_mine(false, rank)
 
 
 ## Marks a value that may be absent.

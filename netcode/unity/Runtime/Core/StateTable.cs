@@ -108,6 +108,7 @@ namespace Overtime
             unsettled.Clear();
             Confirmed.Clear();
             foreach (StateTable child in Children) child.Update(ownNumber);
+            if (Binding.Type.IsOwnedBy != null && !IsOwned(Mine)) Mine = FindOwned(); // the children have its variant
         }
 
         /// <summary>Has a new row of the server continue the element of one that prediction has created.</summary>
@@ -174,9 +175,19 @@ namespace Overtime
 
         private uint KeyOf(uint id) => (id & keyMask) | (id >> 31 << ProvisionalBit);
 
+        private bool IsOwned(Element? element) =>
+            element?.Value.Node is StateNode node && Binding.Type.IsOwnedBy!(node, player);
+
+        private Element? FindOwned()
+        {
+            foreach (RowSet set in sets.Values)
+                if (IsOwned(set.Element)) return set.Element;
+            return null;
+        }
+
         private void Consider(Element? element)
         {
-            if (element == null || !Binding.Type.IsMine) return;
+            if (element == null || !Binding.Type.IsMine || Binding.Type.IsOwnedBy != null) return;
             StateValue number = Binding.Type.IsMineByKey ? element.Identity.Key : element.Identity.Id;
             if (number.Bits == player) Mine = element;
         }

@@ -78,6 +78,7 @@ namespace Overtime
         internal Shape Shape;
         internal bool IsOptional, IsInteger, IsMine, IsMineByKey;
         internal int MineRank;
+        internal Func<StateNode, uint, bool>? IsOwnedBy; // of elements that are not known by their id or key
         internal string Components = ""; // the names of those of a vector or a rotation
         internal double Min, Max; // of an integer
         internal StateType? Key, Element;
@@ -154,6 +155,23 @@ namespace Overtime
             return mine;
         }
 
+        /// <summary>Like Mine, for the element that the player owns, and that has one of some variants.</summary>
+        public static StateType<T> Owned<T>(StateType<T> type, int rank, string owner, params string[] variants)
+        {
+            int IndexOf(string name) => Array.FindIndex(type.Members, m => m.Name == name);
+            int number = IndexOf(owner);
+            int[] own = Array.ConvertAll(variants, IndexOf);
+            StateType<T> mine = Mine(type, byKey: false, rank);
+            mine.IsOwnedBy = (element, player) =>
+            {
+                if (player == 0 || element.At(number).Bits != player) return false;
+                foreach (int variant in own)
+                    if (!element.At(variant).IsNone) return true;
+                return false;
+            };
+            return mine;
+        }
+
         /// <summary>The value before the server has sent one.</summary>
         internal StateValue Zero() => IsOptional ? StateValue.None : Create != null ? new(Create()) : Shape switch
         {
@@ -190,7 +208,7 @@ namespace Overtime
             {
                 IsOptional = optional, IsInteger = IsInteger, IsMine = IsMine, IsMineByKey = IsMineByKey, Min = Min,
                 Max = Max, Key = Key, Element = Element, Members = Members, Id = Id, Create = Create,
-                MineRank = MineRank, Components = Components,
+                MineRank = MineRank, IsOwnedBy = IsOwnedBy, Components = Components,
             };
     }
 

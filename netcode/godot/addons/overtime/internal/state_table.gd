@@ -81,6 +81,8 @@ func update(player: int) -> void:
 	confirmed.clear()
 	for child: Table in children:
 		child.update(player)
+	if binding.type._owner and not _is_owned(mine): # the children have its variant
+		mine = _find_owned()
 
 
 ## Has a new row of the server continue the element of one that prediction has created.
@@ -177,8 +179,27 @@ func _key_of(row_key: int) -> int:
 	return (row_key & _key_mask | (row_key >> 31 & 1) << PROVISIONAL_BIT) << RANK_BITS | row_key >> 32
 
 
+func _is_owned(element: Element) -> bool:
+	var object: OvertimeState = element.value if element else null
+	if object == null or _player == 0 or object.get(binding.type._owner) != _player:
+		return false
+	for variant: StringName in binding.type._own_variants:
+		if object.get(variant):
+			return true
+	return false
+
+
+func _find_owned() -> Element:
+	for row_set: RowSet in _sets.values():
+		if _is_owned(row_set.element):
+			return row_set.element
+	return null
+
+
 func _consider(element: Element) -> void:
 	var type := binding.type
+	if type._owner:
+		return
 	if element and type._is_mine and is_same(_player, element.key if type._is_mine_by_key else element.id):
 		mine = element
 

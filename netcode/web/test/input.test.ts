@@ -51,6 +51,25 @@ test('where nothing is drawn, controls are read once for each sample', (t) => {
   assert.equal(play(r, 1000).reduce((n, s) => n + s.message.samplesLength(), 0), calls);
 });
 
+for (const steers of [true, false]) {
+  test(`after the match has gone back, a page ${steers ? 'steers' : 'acknowledges frames'} before any pong`, (t) => {
+    const r = new Rig(t);
+    r.now += 600_000;
+    r.join({}, 18_100);
+    if (steers) r.client.controls(() => ({ axes: [1] }));
+    play(r, 300);
+    r.socket.lose();
+    r.pass(300);
+    r.join({ player: 8, epoch: 2 }, 100);
+    r.pass(100);
+    r.key(103, 2);
+    assert.equal(r.socket.sent.findLast((m) => m.ackTick() > 0)?.ackTick(), 103);
+    const ticks = r.socket.sent.filter((m) => m.samplesLength() > 0).map((m) => m.samples(0)!.tick());
+    assert.equal(ticks.length > 1, steers);
+    assert.ok(ticks.every((tick) => tick > 100 && tick < 110), String(ticks));
+  });
+}
+
 test('controls may ask for rows', (t) => {
   const r = new Rig(t).join();
   r.client.controls(() => ({ axes: [r.client.rows('thing').length + 5] }));

@@ -29,6 +29,9 @@ func setUpClient(c *server.Call) error {
 	if err != nil {
 		return err
 	}
+	if project.ScriptRoot(*program) != "" && (*quick || *list != "" && *list != noPlatforms) {
+		return errors.New("--platforms and --quick are for games in Go: one in TypeScript has no extension")
+	}
 	platforms, err := parsePlatforms(args[0], *list)
 	if err != nil {
 		return err
@@ -49,7 +52,7 @@ func setUpClient(c *server.Call) error {
 		return err
 	}
 	var rules string
-	if *list != noPlatforms {
+	if *list != noPlatforms && !p.Script { // engines cannot run logic in TypeScript
 		rules, err = installRules(c, p, &target, done, enginerules.Build{Platforms: platforms, Quick: *quick})
 	}
 	if err != nil && (platforms != nil || c.Context.Err() != nil) {
@@ -66,7 +69,11 @@ func setUpClient(c *server.Call) error {
 	if err != nil { // the client works without prediction
 		fmt.Fprintf(c.Stderr, "\nwarning: the game's logic, which the client predicts with, was not written: %v\n", err)
 	}
-	fmt.Fprintf(c.Stdout, "\n\"%s dev\" serves the game, and rewrites the types at every save.\n", invocation())
+	command := "npx overtime"
+	if !p.Script {
+		command = invocation()
+	}
+	fmt.Fprintf(c.Stdout, "\n\"%s dev\" serves the game, and rewrites the types at every save.\n", command)
 	if isNew {
 		fmt.Fprintln(c.Stdout, "While it runs, open the folder in the editor and press Play.")
 	}
@@ -79,16 +86,13 @@ func installClient(c *server.Call, program, game string, target *engines.Project
 	if p, err = openToBuild(c, program); err != nil {
 		return nil, done, err
 	}
-	if p.Script {
-		return nil, done, errors.New("for a game in TypeScript, this command sets up only npm projects: copy the " +
-			"engine's client from Overtime's source, and write the game's types with overtime types --lang " +
-			target.Lang + ". That client interpolates, since only the web client can predict such a game")
-	}
 	if target.Types, err = develop.Types(c.Context, p, game, target.Lang); err != nil {
 		return nil, done, err
 	}
-	if target.Overtime, err = dependedOn(c, p); err != nil {
-		return nil, done, err
+	if !p.Script { // a game in TypeScript runs on this command, and so gets its clients
+		if target.Overtime, err = dependedOn(c, p); err != nil {
+			return nil, done, err
+		}
 	}
 	if done, err = target.Install(); err != nil {
 		return nil, done, err

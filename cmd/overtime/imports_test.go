@@ -169,6 +169,8 @@ var rules = map[string]rule{
 	"netcode/internal/cohort": {own: []string{"netcode/internal/fixedcode", prefetch}, modules: []string{deflate},
 		not: []string{"os", "log", "math/rand"}},
 	"netcode/client": {own: []string{"game", "game/predict", "netcode/delta", "netcode/internal/fixedcode", "schema", "schema/wire"}, modules: []string{gws, flatbuffers, deflate}},
+	"netcode/godot":  {},
+	"netcode/unity":  {},
 	"netcode/web":    {own: []string{"game", "game/private", "netcode/internal/static"}},
 
 	"netcode/internal/fanout": {own: []string{"game", "game/loop", "netcode/internal/cohort", "netcode/delta",
@@ -552,7 +554,8 @@ var rules = map[string]rule{
 		"cmd/overtime/internal/modules", "cmd/overtime/internal/project", translate + "/cil", translate + "/ir"},
 		not: []string{"net", "log"}},
 
-	"cmd/overtime/internal/engines": {own: []string{"game/textfile"}, not: []string{"net", "log"}},
+	"cmd/overtime/internal/engines": {own: []string{"game/textfile", "netcode/godot", "netcode/unity"},
+		not: []string{"net", "log"}},
 	"cmd/overtime/internal/develop": {own: []string{"cmd/overtime/internal/scripted", "game/script", "netcode/web",
 		"bots/relay", "cmd/overtime/internal/enginerules", "cmd/overtime/internal/engines",
 		"cmd/overtime/internal/enums", "cmd/overtime/internal/modules", "cmd/overtime/internal/project",

@@ -12,6 +12,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/overtime-server/overtime/netcode/godot"
+	"github.com/overtime-server/overtime/netcode/unity"
 )
 
 // Engine describes the projects of a game engine. Its paths have forward slashes.
@@ -21,6 +24,7 @@ type Engine struct {
 
 	marker       string   // pattern of a name that exists in every project
 	source       string   // folder of Overtime's source
+	embedded     fs.FS    // that folder, as this program was built with it
 	clientParts  []string // files and folders of source that make up the client
 	clientFrom   string   // folder of source that is installed as clientTo
 	clientTo     string
@@ -34,12 +38,12 @@ type Engine struct {
 // The engines.
 var (
 	Godot = &Engine{
-		Name: "godot", Lang: "gdscript", marker: "project.godot", source: "netcode/godot",
+		Name: "godot", Lang: "gdscript", marker: "project.godot", source: "netcode/godot", embedded: godot.Files,
 		clientParts: []string{"."}, clientFrom: "addons/overtime", clientTo: "addons/overtime",
 		sampleFrom: "sample", sampleTo: "sample", starterTypes: "mygame.gd", typesDir: ".", newProject: newGodotProject,
 	}
 	Unity = &Engine{
-		Name: "unity", Lang: "csharp", marker: "ProjectSettings", source: "netcode/unity",
+		Name: "unity", Lang: "csharp", marker: "ProjectSettings", source: "netcode/unity", embedded: unity.Files,
 		clientParts: []string{"Runtime", "Runtime.meta", "Samples~", "package.json", "package.json.meta"},
 		clientFrom:  ".", clientTo: "Packages/com.overtime-server.client",
 		sampleFrom: "Samples~/Starter", sampleTo: "Assets/Sample", starterTypes: "Mygame.cs", typesDir: "Assets",
@@ -84,7 +88,7 @@ func (e *Engine) isMarker(d fs.DirEntry) bool {
 type Project struct {
 	*Engine
 	Dir      string
-	Overtime string // folder with the source of the Overtime that the game depends on
+	Overtime string // folder with the source of the Overtime that the game depends on; "" for this program's own
 	Types    []byte // the game's, in Engine.Lang
 	Sample   bool   // add a sample also to a project that exists
 
@@ -165,6 +169,9 @@ func (p *Project) findTypes() string {
 
 // read adds a file or folder of the engine's source to a set.
 func (p *Project) read(files fileSet, from, to string) error {
+	if p.Overtime == "" {
+		return readTree(files, p.embedded, from, to)
+	}
 	return readTree(files, os.DirFS(p.Overtime), path.Join(p.source, from), to)
 }
 

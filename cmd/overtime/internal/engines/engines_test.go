@@ -1,6 +1,8 @@
 package engines
 
 import (
+	"bytes"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -39,6 +41,23 @@ func write(t *testing.T, p *Project, files fileSet) {
 	t.Helper()
 	if err := p.write(files); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestEmbeddedClientsAreWhole(t *testing.T) {
+	for _, e := range []*Engine{Godot, Unity} {
+		installed := func(source string) fileSet {
+			p, files := starter(t, e), fileSet{}
+			p.Overtime = source
+			install(t, p)
+			if err := readTree(files, os.DirFS(filepath.Dir(p.Dir)), filepath.Base(p.Dir), "."); err != nil {
+				t.Fatal(err)
+			}
+			return files
+		}
+		if got, want := installed(""), installed(checkout); !maps.EqualFunc(got, want, bytes.Equal) {
+			t.Errorf("%s: the %d embedded files differ from the %d of the source", e.Name, len(got), len(want))
+		}
 	}
 }
 

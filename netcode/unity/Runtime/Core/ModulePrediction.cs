@@ -132,7 +132,8 @@ namespace Overtime
             module ??= RulesModule.Open(match.Welcome!.Game);
             if (module == null || module.Failure != null)
             {
-                Fail(module?.Failure ?? $"the program has no library for {match.Welcome!.Game}: run overtime client");
+                Fail(module?.Failure ?? $"the program has no library for {match.Welcome!.Game}: run overtime client, " +
+                    "or give a game in TypeScript a step function");
                 return null;
             }
             map.Bytes ??= map.Hash == "" ? Task.FromResult(Array.Empty<byte>()) : match.DownloadMapAsync();

@@ -25,7 +25,8 @@ func start(game: String) -> void:
 	if ClassDB.class_exists(type):
 		_instance = ClassDB.instantiate(type)
 	else:
-		error = "the project has no extension for %s on this platform: run overtime client godot" % game
+		error = ("the project has no extension for %s on this platform: run overtime client godot, " % game
+				+ "or give a game in TypeScript a step function")
 
 
 func is_ready() -> bool:

@@ -228,7 +228,7 @@ journey: build script-module $(SCRIPT_TOOLS)
 	.ci/postgres .ci/web test:journey
 
 # Test the C# and Godot clients, and the conformance of all four (needs Node.js, .NET 8 and Godot 4)
-engines:
+engines: $(SCRIPT_TOOLS)
 	.ci/engines
 
 # Check that every template of overtime new builds and runs, and that overtime dev keeps players

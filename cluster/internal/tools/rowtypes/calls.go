@@ -76,7 +76,7 @@ func newCalls(def game.Def, taken names) *calls {
 		switch role {
 		case "command":
 			c.commands = append(c.commands, command{name: name})
-			if t.Kind() != reflect.Struct || t.NumField() > 0 {
+			if !c.isNothing(t) {
 				c.commands[len(c.commands)-1].argument = c.describe(t, name)
 			}
 		case "reply":
@@ -88,6 +88,20 @@ func newCalls(def game.Def, taken names) *calls {
 		}
 	})
 	return c
+}
+
+// isNothing reports whether a command with this argument needs none. The structs of a game in TypeScript are anonymous,
+// and have a field for their name, which is not sent.
+func (c *calls) isNothing(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct {
+		return false
+	}
+	fields := t.NumField()
+	if t.Name() == "" && t.NumMethod() == 0 {
+		fields = 0
+		c.match.VisitFields(t, func(string, reflect.Type) { fields++ })
+	}
+	return fields == 0
 }
 
 // describe names an anonymous struct after hint.

@@ -46,7 +46,8 @@ export default rules(Den, {
   }),
   commands: {
     visit: command(Visit, (m, _, number, { place, preferences }) => {
-      const hero = m.hero(number)!;
+      const hero = m.hero(number);
+      if (!hero) return;
       hero.visited.add(place).add('attic');
       hero.preferences = preferences;
     }),

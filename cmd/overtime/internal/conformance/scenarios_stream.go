@@ -177,7 +177,7 @@ func (p *peer) jump(d *driver, by time.Duration) *peer {
 	next := s.home.accept("the client did not reconnect after its connection broke")
 	s.t.locked(func() {
 		p.streaming, next.losesPings = false, true
-		s.began = s.began.Add(-by)
+		s.jumped += int(by / s.interval())
 		s.epoch++
 	})
 	next.welcome()

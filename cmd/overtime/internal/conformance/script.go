@@ -38,6 +38,7 @@ type script struct {
 	kinds       []game.Kind                     // with the two that every server adds
 	populate    func(r *game.Rows, tick uint32) // adds the game's rows of a tick
 	hz          int
+	jumped      int // ticks
 	clock       game.Clock
 	epoch       uint32
 	standby     string
@@ -65,7 +66,7 @@ func runnerX(tick uint32) int32 { return int32(tick) * 10 }
 // tick returns the server's current tick, and the time since it began.
 func (s *script) tick() (uint32, time.Duration) {
 	passed, interval := time.Since(s.began), s.interval()
-	return firstTick + uint32(passed/interval), passed % interval
+	return uint32(firstTick + s.jumped + int(passed/interval)), passed % interval
 }
 
 func (s *script) interval() time.Duration { return time.Second / time.Duration(s.hz) }

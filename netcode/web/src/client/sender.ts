@@ -44,7 +44,6 @@ export class Sender {
     this.commands.restart(w.command, !seat);
     this.commandRate = w.commandRate ?? 0;
     this.keyframeAsked = -Infinity;
-    this.ackedTick = Math.min(this.ackedTick, w.tick); // the match may have gone back
   }
 
   /** Drops all that was for the match before a transfer. */
@@ -81,7 +80,7 @@ export class Sender {
 
   /** Acknowledges the newest state, unless a sample has lately. */
   acknowledgeFrame(): void {
-    if (this.picture.view.tick - this.ackedTick < ACK_TICKS) return;
+    if (Math.abs(this.picture.view.tick - this.ackedTick) < ACK_TICKS) return; // the match may have gone back
     this.acknowledge();
     if (this.samples.unanswered === 0) this.sendCopy(); // else one leaves with every sample
   }

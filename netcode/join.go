@@ -38,9 +38,12 @@ func (x *session) join(h *schema.Hello) {
 	x.enter(&entry{match: t.Match, epoch: h.Epoch, attach: loop.Attach{
 		Who: journal.Join{ID: t.ID, Name: t.Name, Team: t.Team, Bot: t.Bot, Spectator: t.Spectator, Claims: t.Claims,
 			Watch: journal.Watch(t.Watch), Renames: t.Renames},
-		Fresh: h.Epoch == 0,
+		Fresh: isFresh(h),
 	}})
 }
+
+// isFresh reports whether a client remembers nothing of the match.
+func isFresh(h *schema.Hello) bool { return h.Epoch == 0 && h.Tick == 0 && h.Message == 0 }
 
 // resume brings back a player whose connection broke. They are let in even where the server is full: they have a seat.
 func (x *session) resume(h *schema.Hello) {
@@ -57,7 +60,7 @@ func (x *session) resume(h *schema.Hello) {
 	x.member.resume, x.member.seat = &said, loop.Seat{ID: t.ID, Player: game.Player{Number: t.Player}, Generation: t.Generation}
 	x.enter(&entry{match: t.Match, epoch: max(h.Epoch, t.Epoch), attach: loop.Attach{
 		Who: journal.Join{ID: t.ID}, Resume: true, Player: t.Player, Gen: t.Generation, Message: h.Message,
-		Fresh: h.Epoch == 0,
+		Fresh: isFresh(h),
 	}})
 }
 

@@ -300,3 +300,21 @@ func TestResumeElsewhere(t *testing.T) {
 		tp.expect(t, schema.CloseResumeToken)
 	})
 }
+
+func TestReloadGetsNoEarlierMessages(t *testing.T) {
+	l := &lab{talk: 3} // 10 a second
+	virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {
+		e.match("m", l.in(func(c *loop.Config) { c.SeatHold = time.Minute }))
+		e.rawJoin(e.token("m", "stays"))
+		c, w, _ := e.rawJoin(e.token("m", "reloads"))
+		c.message(c.w.Samples(nil, 0, 0))
+		after(time.Second)
+		c.Close()
+		after(3 * time.Second)
+		_, next := e.rawHello(schema.Hello{Resume: w.Resume})
+		after(500 * time.Millisecond)
+		if got := numbers(next); len(got) == 0 || got[0] < 40 {
+			t.Errorf("after 40 messages, a new client gets the numbers %v", got)
+		}
+	})
+}

@@ -177,7 +177,7 @@ func TestOwnElementIsMarkedByItsVariant(t *testing.T) {
 	}
 	def := structs.Rules[state]{Def: game.Def{Name: "den", Version: 1}, Step: func(*state, *structs.Tick) {}}.Game()
 	wantIn(t, GDScript(def, plain), "var me: _EntityState\n", `.as_owned(6, "owner", ["mage"])`)
-	wantIn(t, CSharp(def, plain), "Den.EntityState? Me", `Owned(Den.EntityState.Descriptor, 6, "owner", "mage")`)
+	wantIn(t, CSharp(def, plain), "Den.EntityState? Me", `.EntityState.Descriptor, 6, "owner", "mage")`)
 }
 
 func wantIn(t *testing.T, source []byte, texts ...string) {

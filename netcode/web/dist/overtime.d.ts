@@ -35,270 +35,9 @@ interface Features {
         readonly version: number;
     }[];
 }
-interface PageOptions {
-    /** The next of the previous page. */
-    after?: string | undefined;
-    /** Up to 100; 20 by default. */
-    limit?: number;
-    signal?: AbortSignal;
-}
-interface BoardOptions extends PageOptions {
-    /** The entries around the player's own, or the first page if they have none. Not together with after. */
-    around?: 'me';
-    /** A player token from your backend. The board is then read as that player, and shows the backend's other players. */
-    token?: string;
-}
-interface ReportOptions {
-    /** The reporter's own words, up to 500 characters. */
-    text?: string;
-    /** A player token from your backend. The report is then that player's. */
-    token?: string;
-    signal?: AbortSignal;
-}
-interface BoardEntry {
-    /** From 1; 0 for the player's own entry beyond rank 10,000, and for those around it. */
-    readonly rank: number;
-    /** Empty, as is the name, for a backend's player who is not public. */
-    readonly playerId: string;
-    /** See Profile.stableId. */
-    readonly stableId?: string;
-    /** Chosen by the player: show it as text, never as HTML. */
-    readonly name: string;
-    readonly points: number;
-    /** How many rounds have counted. */
-    readonly rounds: number;
-}
-interface Board {
-    readonly entries: readonly BoardEntry[];
-    /** The player's own entry, if they have one. */
-    readonly me: BoardEntry | undefined;
-    /** Undefined after the last page. */
-    readonly next: string | undefined;
-}
-interface Profile {
-    readonly playerId: string;
-    /** The same as playerId, except for an account of an earlier release. */
-    readonly stableId: string;
-    readonly name: string;
-    /** False for a guest. */
-    readonly account: boolean;
-    /** By leaderboard. */
-    readonly scores: Readonly<Record<string, number>>;
-    /** By queue. */
-    readonly ratings: Readonly<Record<string, number>>;
-    /** By game. */
-    readonly saves: Readonly<Record<string, Uint8Array>>;
-}
-/** What a match has done to the player's rating. */
-interface RatingChange {
-    readonly queue: string;
-    readonly state: 'rated' | 'unrated';
-    /** The round that this is about, from 1. */
-    readonly round?: number;
-    /** Present, as is after, if the match is rated. */
-    readonly before?: number;
-    readonly after?: number;
-    /** Why it is not rated, as a code such as no_show. */
-    readonly reason?: string;
-    /** The same in words for the player. */
-    readonly text?: string;
-}
-/** The part of fetch that is used. */
-type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
-/** What a server refused, or that it did not answer. */
-declare class ServerError extends Error {
-    /** HTTP status; 0: there was no answer. */
-    readonly status: number;
-    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
-    readonly type: string;
-    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
-    readonly retryMs: number;
-    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
-    readonly reason?: string | undefined;
-    readonly name = "ServerError";
-    constructor(
-    /** In words that a page may show. */
-    message: string, 
-    /** HTTP status; 0: there was no answer. */
-    status: number, 
-    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
-    type: string, 
-    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
-    retryMs: number, 
-    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
-    reason?: string | undefined);
-    /** Whether this page is too old for the game. Only a reload helps. */
-    get outdated(): boolean;
-}
-interface Call {
-    /** By default POST with a body, and GET without. */
-    method?: string;
-    /** Sent as JSON, with POST. */
-    body?: object;
-    /** A guest's token. */
-    token?: string | undefined;
-    signal?: AbortSignal | undefined;
-    /** Status 429 is thrown at once, for a caller that retries by itself. */
-    once?: boolean;
-    /** For a route of the game's own, whose errors need not be problem documents. */
-    own?: boolean;
-    /** The id or code of the match that the call is about, or the hash of its map. It must be safe to repeat. */
-    about?: string | undefined;
-    cache?: RequestCache | undefined;
-}
-/** Waits, or rejects as soon as the signal is aborted. */
-declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
-/** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
-declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
-/**
- * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
- * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
- */
-interface WaitOptions {
-    /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
-    onStatus?: (status: QueueStatus) => void;
-    /** Cancels the call, and discards the stored place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
-    signal?: AbortSignal;
-}
-/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
-declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
-/** A match has been found, and starts once all its players have accepted. */
-interface ReadyCheck {
-    /** The time that is left to accept. */
-    readonly leftMs: number;
-    /** How many of the players have accepted. */
-    readonly accepted: number;
-    readonly players: number;
-    /** Whether this player has. */
-    readonly mine: boolean;
-}
-interface QueueStatus {
-    /** gathering: not all of the party are ready. */
-    readonly state: 'gathering' | 'waiting';
-    /** Why the player waits. It may contain other players' names. */
-    readonly text: string;
-    readonly waitedMs: number;
-    /** The same as a code, such as players, skill or leaver_wait. Servers may add codes. */
-    readonly reason?: string;
-    /** About how much longer the wait is; absent if that is unknown. */
-    readonly estimateMs?: number;
-    /** The place in line, from 1, while the servers are full and the reason is capacity; absent if it is unknown. */
-    readonly position?: number;
-    /** Where the player waits in line, if the servers have regions. */
-    readonly region?: string;
-    /** Waiting cannot help, as with a ping that is too high for the queue. */
-    readonly hopeless?: boolean;
-    /** Present during a ready check. */
-    readonly accept?: ReadyCheck;
-}
-interface QueueOptions {
-    /** Name to show. */
-    name?: string;
-    /** Code of a room that the player is in. Each of its players must call queue with it. */
-    party?: string | undefined;
-    /** Round-trip time to each region, ms; by default it is measured, see Server.region. */
-    latency?: Readonly<Record<string, number>>;
-    /** The roles that the player will take, the preferred one first; any by default. */
-    roles?: readonly string[];
-    /** The values that the player agrees to, such as { map: ['dust', 'mill'] }; any by default. */
-    choices?: Readonly<Record<string, readonly string[]>>;
-    /**
-     * Asks the player, once for each ready check; false declines and leaves the queue. The signal is aborted when the
-     * check is over, and a later answer is ignored. Without this function, a queue with a ready check refuses the player.
-     */
-    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
-}
-/** The part of localStorage and sessionStorage that is used. */
-interface Store {
-    getItem(key: string): string | null;
-    setItem(key: string, value: string): void;
-    removeItem(key: string): void;
-}
-/** A region, and the player's distance to it. */
-interface RegionLatency {
-    readonly name: string;
-    /** The round-trip time; 60000 if the region did not answer. */
-    readonly latencyMs: number;
-}
-interface RoomOptions extends WaitOptions {
-    /** Which game; the server's first by default. */
-    game?: string;
-    /** The player's name. */
-    name?: string;
-    /** Whether the room shows in Server.rooms. */
-    public?: boolean;
-    /** At most the game's own number, which is the default. */
-    seats?: number;
-    /** Sent as JSON; the game's Def.Room must accept them. */
-    settings?: unknown;
-}
-interface JoinCodeOptions extends WaitOptions {
-    /** A room's code or invite link, as the player typed or pasted it. */
-    code: string;
-    /** Name to show. */
-    name?: string;
-}
-/** A public room with a free seat. */
-interface Room {
-    readonly code: string;
-    readonly game: string;
-    /** Name of the player who has been there longest: show it as text, never as HTML. */
-    readonly host: string;
-    readonly players: number;
-    readonly seats: number;
-    readonly settings?: unknown;
-    /** Absent if the room's node has none. */
-    readonly region?: string;
-}
-interface RoomPage {
-    readonly rooms: readonly Room[];
-    /** Absent after the last page. */
-    readonly next?: string;
-}
-/** A match in which the player has a seat; join({ match }) leads back to it. */
-interface OwnMatch {
-    readonly match: string;
-    /** If it is a room. */
-    readonly code?: string;
-    readonly game: string;
-    readonly players: number;
-    readonly seats: number;
-}
-/** A match in which the player had a seat when it ended. */
-interface OwnResult<R = unknown> {
-    readonly match: string;
-    /** If it was a room. */
-    readonly code?: string;
-    readonly game: string;
-    /** 'finished', or why there is no result: 'failed', 'shutdown' or 'lost'. */
-    readonly outcome: string;
-    /** When it ended, in RFC 3339. */
-    readonly ended: string;
-    /** The player's number in a finished match. */
-    readonly player?: number;
-    readonly team?: number;
-    /** The game's result as plain JSON, without bigints; a base64 string if it is not JSON. */
-    readonly result?: R;
-}
-interface BackoffOptions {
-    /** Ceiling of the first wait in ms; 250 by default. */
-    firstMs?: number;
-    /** Ceiling of all waits in ms; 10,000 by default. */
-    maxMs?: number;
-    /** A random number in [0, 1). */
-    random?: () => number;
-}
-/** Waits between the attempts of one reconnection. */
-declare class Backoff {
-    constructor(options?: BackoffOptions);
-    /** The next wait in ms. */
-    next(): number;
-    /** How many waits were taken since the last reset. */
-    get attempts(): number;
-    /** Call it when a connection works again. */
-    reset(): void;
+declare class Emitter<E> {
+    /** Calls f at every event of a sort; returns how to stop that. */
+    on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
 }
 /** One column of a row. */
 interface Field {
@@ -437,10 +176,6 @@ declare class Channel {
     /** Holds a keyframe that no frame of All has followed yet. */
     fresh: boolean;
     constructor(number: number);
-}
-declare class Emitter<E> {
-    /** Calls f at every event of a sort; returns how to stop that. */
-    on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
 }
 /** The client's numbers by the numbers of one node. It only gains entries, so what was read from it stays valid. */
 type TextTable = ReadonlyMap<number, number>;
@@ -600,6 +335,26 @@ type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
 declare function actionFor(code: number): Action;
 /** The code's meaning in a few plain words. */
 declare function closeText(code: number): string;
+interface BackoffOptions {
+    /** Ceiling of the first wait in ms; 250 by default. */
+    firstMs?: number;
+    /** Ceiling of all waits in ms; 10,000 by default. */
+    maxMs?: number;
+    /** A random number in [0, 1). */
+    random?: () => number;
+}
+/** Waits between the attempts of one reconnection. */
+declare class Backoff {
+    constructor(options?: BackoffOptions);
+    /** The next wait in ms. */
+    next(): number;
+    /** How many waits were taken since the last reset. */
+    get attempts(): number;
+    /** Call it when a connection works again. */
+    reset(): void;
+}
+/** The part of fetch that is used. */
+type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
 /** The part of a WebSocket that the client uses; the browser's and that of the package ws both have it. */
 interface SocketLike {
     binaryType: string;
@@ -778,6 +533,51 @@ interface ReplayViewpoint {
     readonly from: number;
     readonly to: number;
 }
+/** What a server refused, or that it did not answer. */
+declare class ServerError extends Error {
+    /** HTTP status; 0: there was no answer. */
+    readonly status: number;
+    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
+    readonly type: string;
+    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
+    readonly retryMs: number;
+    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
+    readonly reason?: string | undefined;
+    readonly name = "ServerError";
+    constructor(
+    /** In words that a page may show. */
+    message: string, 
+    /** HTTP status; 0: there was no answer. */
+    status: number, 
+    /** What the problem is, as a word that never changes (not-found, full, ...); '' if the server named none. */
+    type: string, 
+    /** When to ask again, ms; 0 if asking again is no use, or the server did not say. */
+    retryMs: number, 
+    /** With the type ticket-expired: why, as a code such as timeout, declined or not_accepted. */
+    reason?: string | undefined);
+    /** Whether this page is too old for the game. Only a reload helps. */
+    get outdated(): boolean;
+}
+interface Call {
+    /** By default POST with a body, and GET without. */
+    method?: string;
+    /** Sent as JSON, with POST. */
+    body?: object;
+    /** A guest's token. */
+    token?: string | undefined;
+    signal?: AbortSignal | undefined;
+    /** Status 429 is thrown at once, for a caller that retries by itself. */
+    once?: boolean;
+    /** For a route of the game's own, whose errors need not be problem documents. */
+    own?: boolean;
+    /** The id or code of the match that the call is about, or the hash of its map. It must be safe to repeat. */
+    about?: string | undefined;
+    cache?: RequestCache | undefined;
+}
+/** Waits, or rejects as soon as the signal is aborted. */
+declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
+/** Asks a server, given by its base address; a path like v1/quickplay is below that, or below its host. It waits out status 429. */
+declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
 /** The right to watch a replay. Anybody who has it can. */
 interface ReplayLink {
     readonly url: string;
@@ -944,6 +744,212 @@ declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> {
     stats(): Stats;
     /** Whether the match is idle and the server owes no answer, so that the newest state holds at every tick. */
     get resting(): boolean;
+}
+/**
+ * Shows each text that an operator sends to a client's match, above the page and its dialogs, for 20 seconds or until
+ * the player clicks it. The page may style the element overtime-announcement and its part "text". It returns a function
+ * that stops listening.
+ */
+declare function showAnnouncements<G extends Kinds>(client: Client<G>): () => void;
+interface PageOptions {
+    /** The next of the previous page. */
+    after?: string | undefined;
+    /** Up to 100; 20 by default. */
+    limit?: number;
+    signal?: AbortSignal;
+}
+interface BoardOptions extends PageOptions {
+    /** The entries around the player's own, or the first page if they have none. Not together with after. */
+    around?: 'me';
+    /** A player token from your backend. The board is then read as that player, and shows the backend's other players. */
+    token?: string;
+}
+interface ReportOptions {
+    /** The reporter's own words, up to 500 characters. */
+    text?: string;
+    /** A player token from your backend. The report is then that player's. */
+    token?: string;
+    signal?: AbortSignal;
+}
+interface BoardEntry {
+    /** From 1; 0 for the player's own entry beyond rank 10,000, and for those around it. */
+    readonly rank: number;
+    /** Empty, as is the name, for a backend's player who is not public. */
+    readonly playerId: string;
+    /** See Profile.stableId. */
+    readonly stableId?: string;
+    /** Chosen by the player: show it as text, never as HTML. */
+    readonly name: string;
+    readonly points: number;
+    /** How many rounds have counted. */
+    readonly rounds: number;
+}
+interface Board {
+    readonly entries: readonly BoardEntry[];
+    /** The player's own entry, if they have one. */
+    readonly me: BoardEntry | undefined;
+    /** Undefined after the last page. */
+    readonly next: string | undefined;
+}
+interface Profile {
+    readonly playerId: string;
+    /** The same as playerId, except for an account of an earlier release. */
+    readonly stableId: string;
+    readonly name: string;
+    /** False for a guest. */
+    readonly account: boolean;
+    /** By leaderboard. */
+    readonly scores: Readonly<Record<string, number>>;
+    /** By queue. */
+    readonly ratings: Readonly<Record<string, number>>;
+    /** By game. */
+    readonly saves: Readonly<Record<string, Uint8Array>>;
+}
+/** What a match has done to the player's rating. */
+interface RatingChange {
+    readonly queue: string;
+    readonly state: 'rated' | 'unrated';
+    /** The round that this is about, from 1. */
+    readonly round?: number;
+    /** Present, as is after, if the match is rated. */
+    readonly before?: number;
+    readonly after?: number;
+    /** Why it is not rated, as a code such as no_show. */
+    readonly reason?: string;
+    /** The same in words for the player. */
+    readonly text?: string;
+}
+/**
+ * For the calls that wait in line while the servers are full: quickplay, enter and createRoom. With neither option,
+ * they throw the error of the type full after 15 s. join and joinLink wait only with onStatus.
+ */
+interface WaitOptions {
+    /** Gets the position and an estimate, at least every 25 s while the player waits; see describeWait. */
+    onStatus?: (status: QueueStatus) => void;
+    /** Cancels the call, and discards the stored place. For a time limit, pass one such as AbortSignal.timeout(60_000). */
+    signal?: AbortSignal;
+}
+/** A line for the player: the status's text, which names the position, and the estimate if there is one. */
+declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
+/** A match has been found, and starts once all its players have accepted. */
+interface ReadyCheck {
+    /** The time that is left to accept. */
+    readonly leftMs: number;
+    /** How many of the players have accepted. */
+    readonly accepted: number;
+    readonly players: number;
+    /** Whether this player has. */
+    readonly mine: boolean;
+}
+interface QueueStatus {
+    /** gathering: not all of the party are ready. */
+    readonly state: 'gathering' | 'waiting';
+    /** Why the player waits. It may contain other players' names. */
+    readonly text: string;
+    readonly waitedMs: number;
+    /** The same as a code, such as players, skill or leaver_wait. Servers may add codes. */
+    readonly reason?: string;
+    /** About how much longer the wait is; absent if that is unknown. */
+    readonly estimateMs?: number;
+    /** The place in line, from 1, while the servers are full and the reason is capacity; absent if it is unknown. */
+    readonly position?: number;
+    /** Where the player waits in line, if the servers have regions. */
+    readonly region?: string;
+    /** Waiting cannot help, as with a ping that is too high for the queue. */
+    readonly hopeless?: boolean;
+    /** Present during a ready check. */
+    readonly accept?: ReadyCheck;
+}
+interface QueueOptions {
+    /** Name to show. */
+    name?: string;
+    /** Code of a room that the player is in. Each of its players must call queue with it. */
+    party?: string | undefined;
+    /** Round-trip time to each region, ms; by default it is measured, see Server.region. */
+    latency?: Readonly<Record<string, number>>;
+    /** The roles that the player will take, the preferred one first; any by default. */
+    roles?: readonly string[];
+    /** The values that the player agrees to, such as { map: ['dust', 'mill'] }; any by default. */
+    choices?: Readonly<Record<string, readonly string[]>>;
+    /**
+     * Asks the player, once for each ready check; false declines and leaves the queue. The signal is aborted when the
+     * check is over, and a later answer is ignored. Without this function, a queue with a ready check refuses the player.
+     */
+    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+/** The part of localStorage and sessionStorage that is used. */
+interface Store {
+    getItem(key: string): string | null;
+    setItem(key: string, value: string): void;
+    removeItem(key: string): void;
+}
+/** A region, and the player's distance to it. */
+interface RegionLatency {
+    readonly name: string;
+    /** The round-trip time; 60000 if the region did not answer. */
+    readonly latencyMs: number;
+}
+interface RoomOptions extends WaitOptions {
+    /** Which game; the server's first by default. */
+    game?: string;
+    /** The player's name. */
+    name?: string;
+    /** Whether the room shows in Server.rooms. */
+    public?: boolean;
+    /** At most the game's own number, which is the default. */
+    seats?: number;
+    /** Sent as JSON; the game's Def.Room must accept them. */
+    settings?: unknown;
+}
+interface JoinCodeOptions extends WaitOptions {
+    /** A room's code or invite link, as the player typed or pasted it. */
+    code: string;
+    /** Name to show. */
+    name?: string;
+}
+/** A public room with a free seat. */
+interface Room {
+    readonly code: string;
+    readonly game: string;
+    /** Name of the player who has been there longest: show it as text, never as HTML. */
+    readonly host: string;
+    readonly players: number;
+    readonly seats: number;
+    readonly settings?: unknown;
+    /** Absent if the room's node has none. */
+    readonly region?: string;
+}
+interface RoomPage {
+    readonly rooms: readonly Room[];
+    /** Absent after the last page. */
+    readonly next?: string;
+}
+/** A match in which the player has a seat; join({ match }) leads back to it. */
+interface OwnMatch {
+    readonly match: string;
+    /** If it is a room. */
+    readonly code?: string;
+    readonly game: string;
+    readonly players: number;
+    readonly seats: number;
+}
+/** A match in which the player had a seat when it ended. */
+interface OwnResult<R = unknown> {
+    readonly match: string;
+    /** If it was a room. */
+    readonly code?: string;
+    readonly game: string;
+    /** 'finished', or why there is no result: 'failed', 'shutdown' or 'lost'. */
+    readonly outcome: string;
+    /** When it ended, in RFC 3339. */
+    readonly ended: string;
+    /** The player's number in a finished match. */
+    readonly player?: number;
+    readonly team?: number;
+    /** The game's result as plain JSON, without bigints; a base64 string if it is not JSON. */
+    readonly result?: R;
 }
 /** Why enter has not followed the page's invite link. */
 interface Fallback {
@@ -1376,4 +1382,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, local, preloadLocal, type LocalMatch, type LocalOptions, type LocalPlayer, type LocalTrouble, hasServer, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, showAnnouncements, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, local, preloadLocal, type LocalMatch, type LocalOptions, type LocalPlayer, type LocalTrouble, hasServer, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

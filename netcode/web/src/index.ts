@@ -12,6 +12,7 @@
 //   });
 
 export type { Account, Features, SignInOptions, SignInResult } from './client/account.js';
+export { showAnnouncements } from './client/announcements.js';
 export type {
   Board, BoardEntry, BoardOptions, PageOptions, Profile, RatingChange, ReportOptions,
 } from './client/progress.js';

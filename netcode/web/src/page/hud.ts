@@ -103,7 +103,7 @@ export class Hud {
     this.feed(li, FEED_MS);
   }
 
-  /** What an operator says, above the kills and for longer. */
+  /** A note for the player, above the kills and for longer. */
   told(text: string): void {
     const li = document.createElement('li');
     li.className = 'mine';

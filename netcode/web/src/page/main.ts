@@ -2,7 +2,7 @@
 
 import {
   Backoff, type Client, connect, describeWait, type End, fetchMap, openReplay, type Place, type QueueStatus, Server,
-  ServerError, showReplayBar,
+  ServerError, showAnnouncements, showReplayBar,
 } from '../index.js';
 import { type Fallback, fallbackFrom } from '../client/invite.js';
 import type { Arena } from './arena.js';
@@ -19,8 +19,6 @@ import { Social } from './social.js';
 
 /** Time until the next match is joined when this one is over, ms. */
 const ANOTHER_MS = 3000;
-/** Kind of the reliable messages in which an operator says something. */
-const FROM_OPERATOR = 2;
 
 const canvas = document.getElementById('view') as HTMLCanvasElement;
 const form = document.getElementById('join') as HTMLFormElement;
@@ -190,9 +188,7 @@ function show(c: Client<Arena>): void {
   if (!c.replay) c.on('phase', (phase) => client === c && (data['state'] = phase));
   c.on('seek', clearEffects);
   c.on('tick', () => (data['tick'] = String(c.tick)));
-  c.on('message', (m) => {
-    if (m.kind === FROM_OPERATOR) hud.told(new TextDecoder().decode(m.data));
-  });
+  showAnnouncements(c);
   let mapHash: string | undefined;
   c.on('welcome', (w) => {
     data['player'] = String(w.player);

@@ -286,6 +286,7 @@ const SCREENS = {
   keyboard: { width: 375, height: 360 },
   sideways: { width: 667, height: 375 },
   wide: { width: 844, height: 340 },
+  low: { width: 750, height: 342 },
   desktop: { width: 1280, height: 720 },
 };
 const eight: Page[] = [];
@@ -303,6 +304,8 @@ async function lookAround(page: Page, name: string, check?: (screen: string) => 
       return !inView(top + 2) || !inView(bottom - 2) || item.scrollWidth > item.clientWidth;
     }).map((item) => item.textContent));
     assert.deepEqual(hidden, [], `${name}, ${screen}`);
+    const chat = (await page.getByRole('log').boundingBox())!;
+    if (size.width >= 560) assert.ok(chat.height >= 40, `${name}, ${screen}: the chat has ${chat.height} px`);
     await check?.(screen);
   }
   await page.setViewportSize(UPRIGHT);

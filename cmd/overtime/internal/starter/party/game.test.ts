@@ -143,9 +143,25 @@ test('the game waits for a reload, but not for players who have lost their conne
 });
 
 for (const who of ['ann', 'bob'] as const) {
-  test(`a game of two waits for ${who}, and then repeats the turn`, () => {
-    const { sim, wait, ...room } = drawing();
+  test(`a game of two waits for ${who}, and then goes on with the drawing`, () => {
+    const { sim, wait, word, sees, ...room } = drawing();
+    sim.call(room.ann, 'draw', { first: true, points: [1, 2] });
     sim.leave(room.cat);
+    sim.drop(room[who]);
+    wait(200);
+    sim.return(room[who]);
+    wait(32);
+    const { phase, strokes, usedWords } = sim.state;
+    assert.deepEqual([phase, sim.state.word, strokes.length, usedWords], ['draw', word, 1, [word]]);
+    assert.ok(!sees(room.bob, word));
+    wait(9);
+    assert.equal(sim.state.phase, 'reveal');
+  });
+
+  test(`a game of two waits for ${who} before the word is chosen`, () => {
+    const { sim, wait, ...room } = lobby();
+    sim.leave(room.cat);
+    sim.call(room.ann, 'start');
     sim.drop(room[who]);
     wait(200);
     assert.equal(sim.state.phase, 'wait');
@@ -198,7 +214,9 @@ test('a guess wins however the word is typed', () => {
   const pairs = [
     ['Fußball', 'FUSSBALL'], ['りんご', 'リンゴ'], ['カギ', 'ｶｷﾞ'], ['ice cream', 'Ｉｃｅ－ｃｒｅａｍ！'], ['hòa', 'Hoà'],
     ['ırmak', 'Irmak'], ['inek', 'İnek'], ['island', 'Island'], ['ήλιος', 'Ήλιοσ'], ['قِطَّة', 'قطة'], ['❤️', '❤'],
-    ['사과', '사과'.normalize('NFD')], ['café', 'café'.normalize('NFD')],
+    ['사과', '사과'.normalize('NFD')], ['café', 'café'.normalize('NFD')], ['แมว', 'เเมว'], ['น้ำ', 'น\u0e4d\u0e49า'],
+    ['سيارة', 'سياره'], ['کتاب', 'كتاب'], ['ёлка', 'елка'], ['cœur', 'coeur'], ['STRAẞE', 'strasse'], ['٤٢', '42'],
+    ['C#', 'c#!'], ['AC/DC', 'acdc'], ['мʼяч', "м'яч"],
   ] as const;
   assert.deepEqual(pairs.filter(([word, guess]) => !isSame(guess, word)), []);
 });
@@ -206,7 +224,8 @@ test('a guess wins however the word is typed', () => {
 test('a guess with other marks is another word, but close', () => {
   const pairs = [
     ['かぎ', 'かき'], ['ปู', 'ปี'], ['काम', 'कम'], ['má', 'ma'], ['kır', 'kir'], ['schön', 'schon'], ['año', 'ano'],
-    ['사과', '사고'], ['سأل', 'سال'],
+    ['사과', '사고'], ['سأل', 'سال'], ['đá', 'da'], ['đu đủ', 'du du'], ['Łódź', 'lodz'], ['øl', 'ol'], ['Öl', 'oel'],
+    ['Kühlschranktür', 'kuehlschranktuer'], ['C#', 'c'], ['100%', '100'], ['3.14', '314'], ['しょっき', 'しよつき'],
   ] as const;
   assert.deepEqual(pairs.filter(([word, guess]) => isSame(guess, word) || !isClose(guess, word)), []);
   for (const [word, guess] of [['猫', '犬'], ['🍕', '🍔'], ['ปู', 'ปลาทอง']] as const) {

@@ -23,8 +23,7 @@ export function whisper(m: Match, t: Tick, to: Player[], from: number, text: str
 /** The command for a line of chat. The game hears it first, and returns true if it has dealt with it. */
 export const say = (hear: (m: Match, t: Tick, p: Player, text: string) => boolean) =>
   command(string, (m: Match, t, from, typed) => {
-    const p = playerOf(m, from);
-    const text = typed.trim();
+    const [p, text] = [playerOf(m, from), typed.trim()];
     if (!p || text === '' || text.length > maxLength) return refuse(`Type 1 to ${maxLength} characters.`);
     const debt = Math.max(p.chatDebt, t.n) + t.hz;
     if (debt > t.n + burst * t.hz) return refuse('Slow down a little.');

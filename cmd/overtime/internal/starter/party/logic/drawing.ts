@@ -3,7 +3,7 @@ import { bool, command, list, nothing, refuse, struct, type Tick, timer, uint8, 
 import { post, whisper } from './chat.ts';
 import { finish, isGone, online, tooFew } from './lobby.ts';
 import { startPhase, TimeUp } from './phase.ts';
-import { isClose, isRightToLeft, isSame, letters } from './spelling.ts';
+import { isClose, isRightToLeft, isSame, letters, plain } from './spelling.ts';
 import { type Match, type Player, playerOf, Stroke } from './state.ts';
 import { offerWords } from './words.ts';
 
@@ -43,17 +43,14 @@ function startTurn(m: Match, t: Tick): void {
 
 export const choose = command(uint8, (m: Match, t, from, index) => {
   const p = playerOf(m, from);
-  const word = p?.choices[index];
-  if (m.phase !== 'choose' || !p || !word) return refuse('You cannot choose that word.');
-  startDrawing(m, t, p, word);
+  if (m.phase !== 'choose' || !p?.choices[index]) return refuse('You cannot choose that word.');
+  startDrawing(m, t, p, p.choices[index]);
 });
 
 function startDrawing(m: Match, t: Tick, drawer: Player, word: string): void {
-  m.word = drawer.word = word;
-  m.clue = letters(word).map((letter) => (/^[ \p{P}]$/u.test(letter) ? letter : '_')).join('');
-  m.rightToLeft = isRightToLeft(word);
-  m.usedWords.push(word);
-  drawer.choices = [];
+  const clue = letters(word).map((letter) => (plain(letter) === '' ? letter : '_')).join('');
+  Object.assign(m, { word, clue, rightToLeft: isRightToLeft(word), usedWords: [...new Set([...m.usedWords, word])] });
+  Object.assign(drawer, { word, choices: [] });
   startPhase(m, t, 'draw', m.options.seconds);
   for (const share of [0.5, 0.75]) m.timers.push(t.after(share * m.options.seconds, Hint, {}));
 }
@@ -115,10 +112,12 @@ function reveal(m: Match, t: Tick): void {
   startPhase(m, t, 'reveal', revealSeconds);
 }
 
-/** A turn that has lost its last opponent, and has brought no points yet, starts over when they are back. */
+/** A turn that has lost its last opponent, and has brought no points yet, keeps starting over. Its drawing stays. */
 export function goOnWithout(m: Match, t: Tick, number: number): void {
   if (m.phase !== 'choose' && m.phase !== 'draw') return;
-  if (tooFew(m, t) && !m.players.some((p) => p.solved)) startTurn(m, t);
+  const [drawer, waits] = [playerOf(m, m.drawer), tooFew(m, t) && !m.players.some((p) => p.solved)];
+  if (waits && m.phase === 'draw' && drawer) startDrawing(m, t, drawer, m.word);
+  else if (waits) startTurn(m, t);
   else if (m.phase === 'choose' && number === m.drawer) nextTurn(m, t);
   else if (m.phase === 'draw' && (number === m.drawer || allKnow(m, t))) reveal(m, t);
 }

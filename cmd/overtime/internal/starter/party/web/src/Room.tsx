@@ -1,4 +1,4 @@
-import type { Client, Place } from 'overtime-client';
+import { type Client, type Place, showAnnouncements } from 'overtime-client';
 import { useMatch, useRoster } from 'overtime-client/react';
 import { useEffect, useRef, useState } from 'react';
 import { Chat } from './Chat';
@@ -23,6 +23,7 @@ export function Room(props: { place: Place | Client; onExit: (leftMatch?: string
     const timer = setTimeout(() => setToast(undefined), 4000);
     return () => clearTimeout(timer);
   }, [toast]);
+  useEffect(() => match && showAnnouncements(match.client), [match]); // from an operator
 
   const reload = <button onClick={() => location.reload()}>Load the new version</button>;
   if (!match || !state || status.phase === 'ended') {

@@ -12,7 +12,9 @@ export function Turn() {
   const name = <bdi>{drawer?.name}</bdi>;
   const drawing = isMine ? 'Draw this' : me?.solved ? 'You got it!' : <>{name} draws</>;
   const title = state.phase === 'draw' ? drawing : state.phase === 'reveal' ? 'The word was' : 'Up next';
-  const word = me?.word || state.clue; // the server has sent the word only to those who may know it
+  // The server has sent the word only to those who may know it, and to an operator who follows one of them.
+  const word = people.find((p) => p.word)?.word || state.clue;
+  const waits = state.phase === 'draw' && people.filter((p) => p.online).length < 2 && !people.some((p) => p.solved);
 
   return (
     <div className="turn">
@@ -23,7 +25,7 @@ export function Turn() {
             {word ? <span dir={state.rightToLeft ? 'rtl' : 'ltr'}>{word}</span> : name}
           </p>
         </div>
-        {state.phase !== 'wait' && <Countdown />}
+        {state.phase !== 'wait' && !waits && <Countdown />}
       </header>
       <Board key={`${state.lap} ${state.drawer}`} canDraw={isMine && state.phase === 'draw'}>
         {state.phase === 'wait' && (
@@ -32,6 +34,7 @@ export function Turn() {
             <p>The game waits for a second player.</p>
           </div>
         )}
+        {waits && <p role="status" className="held">The game waits for a second player. The drawing stays.</p>}
         {state.phase === 'choose' && (
           <div className="cover">
             {drawer && !isMine && <Avatar face={drawer.face} />}

@@ -78,6 +78,8 @@ test('a sword that is bought and given exists once', () => {
   w.town.call(ada, 'give', { to: bob, item: sword });
   assert.throws(() => w.town.call(ada, 'give', { to: bob, item: sword }), new Refused('you have no such item'));
   assert.deepEqual([w.saved('ada').gold, w.saved('ada').bag, w.saved('bob').bag], [10, [], [sword]]);
+  assert.deepEqual(w.town.messages(ada, Notice), [{ text: 'You have received a sword' }]);
+  assert.deepEqual(w.town.messages(bob, Notice), [{ text: 'ada has given you a sword' }]);
 });
 
 test('a purchase follows its buyer', () => {
@@ -208,6 +210,19 @@ test('a party can try the gate again', () => {
   w.town.send(bob, 'descend');
   assert.equal(w.descend().state.heroes.length, 2);
   assert.equal(w.cluster.matches.length, 2);
+});
+
+test('a member follows into the crypt of their party, until all have left it', () => {
+  const w = new World('ada', 'bob');
+  const first = w.descend();
+  first.edit((m) => (m.hero(bob)!.score = 70));
+  w.flee('bob');
+  w.town.call(w.cluster.where('bob', town).player, 'descend');
+  w.settle();
+  assert.deepEqual(first.state.heroes.map((h) => [h.name, h.score]), [['ada', 0], ['bob', 70]]);
+  w.flee('ada');
+  w.flee('bob');
+  assert.deepEqual(w.descend().state.heroes.map((h) => h.score), [0, 0]);
 });
 
 test('monsters are tougher for a party, and hidden behind walls', () => {

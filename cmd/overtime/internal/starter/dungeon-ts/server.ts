@@ -4,7 +4,10 @@ import { townName } from './town/town.ts';
 
 export default server({
   // The town is the only way in. The action join leads back to a seat.
-  onAuth: ({ action }) => (['signin', 'enter', 'join'].includes(action) ? undefined : refuse('enter the town first')),
+  onAuth({ action, game }) {
+    if (action === 'signin' || action === 'join' || (action === 'enter' && game === 'town')) return;
+    return refuse('enter the town first');
+  },
 
   // Tells a player who else is online. It leaves out the ids of matches, which are not for other players.
   async handler(request) {

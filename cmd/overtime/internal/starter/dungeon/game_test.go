@@ -29,6 +29,15 @@ func TestCrypt(t *testing.T) {
 	gametest.CheckVersions(t, crypt.Game(), "testdata/crypt", gametest.Options{Strict: true, Players: hero.PartySize})
 }
 
+// A floor is read only when a party reaches it.
+func TestFloors(t *testing.T) {
+	for round := uint32(1); round <= crypt.Floors; round++ {
+		if _, err := crypt.Game().New(game.Setup{Round: round}); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 // world plays the town and its crypts together.
 type world struct {
 	*gametest.Cluster
@@ -101,6 +110,9 @@ func TestBuyAndGive(t *testing.T) {
 	if ada, bob := w.saved("ada"), w.saved("bob"); ada.Gold != 10 || len(ada.Bag) > 0 ||
 		!slices.Equal(bob.Bag, []hero.Item{sword}) {
 		t.Errorf("ada has %+v, and bob %+v", ada, bob)
+	}
+	if w.told("ada", "You have received a sword") != 1 || w.told("bob", "ada has given you a sword") != 1 {
+		t.Error("the sword has arrived without a word")
 	}
 }
 
@@ -281,9 +293,12 @@ func TestAnUnreadableSaveIsLeftAlone(t *testing.T) {
 func TestTheTownIsTheOnlyWayIn(t *testing.T) {
 	for action, want := range map[string]bool{"signin": true, "enter": true, "join": true,
 		"quickplay": false, "room": false, "queue": false} {
-		if err := admit(t.Context(), &cluster.Visit{Action: action}); (err == nil) != want {
+		if err := admit(t.Context(), &cluster.Visit{Action: action, Game: "town"}); (err == nil) != want {
 			t.Errorf("%s: %v", action, err)
 		}
+	}
+	if admit(t.Context(), &cluster.Visit{Action: "enter", Game: "crypt"}) == nil {
+		t.Error("a party's code leads into its crypt")
 	}
 }
 
@@ -343,6 +358,22 @@ func TestDescendingTwiceIsHarmless(t *testing.T) {
 	w.town.Command(2, []byte("descend"))
 	if _, m := w.descend(); len(m.Heroes) != 2 || len(w.town.Logged) > 0 {
 		t.Errorf("the crypt has %d heroes, and the town has logged %q", len(m.Heroes), w.town.Logged)
+	}
+}
+
+func TestAMemberFollowsIntoThePartysCrypt(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	first, m := w.descend()
+	m.Heroes[1].Score = 70
+	w.send("bob", "flee", struct{}{})
+	w.send("bob", "descend", struct{}{})
+	if sim, _ := w.Where("bob"); sim != first || m.Heroes[1].Score != 70 {
+		t.Fatalf("ada's crypt has %+v", m.Heroes)
+	}
+	w.send("ada", "flee", struct{}{})
+	w.send("bob", "flee", struct{}{})
+	if second, m := w.descend(); second == first || len(m.Heroes) != 2 {
+		t.Error("the party's next trip does not lead to a new crypt")
 	}
 }
 
@@ -410,6 +441,9 @@ func TestOfflineHeroesAreNotSentHome(t *testing.T) {
 	w.Run(4)
 	if in := w.state().Villagers; len(in) != 1 || in[0].Name != "ada" {
 		t.Errorf("the town has %+v", in)
+	}
+	if next, _ := w.descend(); next == sim {
+		t.Error("ada is back in the crypt that she has won")
 	}
 }
 

@@ -44,10 +44,9 @@ func forget(ctx context.Context, node *cluster.Node, ids []string) error {
 	return err
 }
 
-// admit makes the town the only way in.
+// admit makes the town the only way in. The action join leads back to a seat.
 func admit(_ context.Context, v *cluster.Visit) error {
-	switch v.Action {
-	case "signin", "enter", "join": // join leads back to a seat
+	if v.Action == "signin" || v.Action == "join" || v.Action == "enter" && v.Game == "town" {
 		return nil
 	}
 	return cluster.Refuse("enter the town first")

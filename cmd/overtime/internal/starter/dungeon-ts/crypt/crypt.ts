@@ -1,4 +1,4 @@
-// The crypt is the dungeon. Each party gets a match of its own, in which each floor is a round.
+// The crypt is the dungeon. Each party gets a match, named after its code, in which each floor is a round.
 import { arrival, playerSave, rules, sees, type Setup, type Tick } from 'overtime/game';
 import { chatKeys, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
@@ -58,7 +58,8 @@ function takeStairs(m: Crypt, t: Tick): void {
 }
 
 export const crypt = rules(Crypt, {
-  def: { ...common, name: 'crypt', seats: partySize, pause: 1 },
+  def: { ...common, name: 'crypt', seats: partySize, pause: 1, overview: true }, // an operator sees the monsters
+  named() {}, // onAuth in server.ts lets only the town use names
   start,
   join,
   renamed(m, _, p) {

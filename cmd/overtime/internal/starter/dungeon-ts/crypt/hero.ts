@@ -31,7 +31,10 @@ export function join(m: Crypt, _: Tick, p: Player): void {
 
 export function leave(m: Crypt, t: Tick, player: number): void {
   const h = m.hero(player);
-  if (h) m.leavers.push({ playerID: h.playerID, health: h.health, maxHealth: h.maxHealth });
+  if (h) {
+    const { playerID, health, maxHealth, score, cleared } = h;
+    m.leavers.push({ playerID, health, maxHealth, score, cleared });
+  }
   m.leavers = m.leavers.slice(-maxLeavers);
   m.heroes = m.heroes.filter((other) => other !== h);
   checkDefeat(m, t, 3);

@@ -10,7 +10,7 @@ import type { Crypt, Hero } from './state.ts';
  */
 export const everybody = (m: Crypt): Hero[] => m.heroes.filter((h) => h.online && !h.leaving);
 
-/** Transfers heroes to their town. The match ends by itself when the last one has left. */
+/** Transfers heroes to their town. */
 export function sendHome(m: Crypt, t: Tick, heroes: Hero[], victory = false): void {
   if (heroes.length === 0) return;
   for (const h of heroes) {
@@ -22,8 +22,12 @@ export function sendHome(m: Crypt, t: Tick, heroes: Hero[], victory = false): vo
 }
 
 /** After a failure the players are still here, and can flee. */
-export const returned = outcome(Return, (m: Crypt, t, _, result) => {
-  if (result.ok) return;
+export const returned = outcome(Return, (m: Crypt, t, report, result) => {
+  if (result.ok) {
+    const isOver = report.victory || m.heroes.every((h) => result.players.includes(h.number));
+    if (isOver) t.finish(); // so that the party's next trip leads to a new crypt
+    return;
+  }
   t.log(`a party cannot go home: ${result.error}`);
   for (const h of m.heroes.filter(({ number }) => result.players.includes(number))) {
     h.leaving = false;

@@ -1,6 +1,6 @@
 import { own, receive, struct, type Tick } from 'overtime/game';
 import { Item, maxTier } from '../hero/sheet.ts';
-import { Parcel } from '../hero/travel.ts';
+import { openParcel, Parcel } from '../hero/travel.ts';
 import { move, type Point, within } from '../level/level.ts';
 import { type Crypt, type Hero, Loot } from './state.ts';
 
@@ -40,4 +40,4 @@ export function pickUp(m: Crypt, t: Tick, h: Hero): void {
   t.send(own(h.number), Found, { loot });
 }
 
-export const unpack = receive(Parcel, (m: Crypt, _, player, item) => m.hero(player)!.sheet.add(item));
+export const unpack = receive(Parcel, (m: Crypt, t, player, item) => openParcel(t, m.hero(player)!, item));

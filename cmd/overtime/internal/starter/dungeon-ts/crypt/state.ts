@@ -112,8 +112,8 @@ export const Loot = struct('Loot', {
 });
 export type Loot = Of<typeof Loot>;
 
-/** What the crypt remembers of a hero who has left, so that joining again neither heals nor revives them. */
-const Leaver = struct('Leaver', { playerID: string, health: int32, maxHealth: int32 });
+/** What the crypt remembers of a hero who has left, so that they come back as they were. */
+const Leaver = struct('Leaver', { playerID: string, health: int32, maxHealth: int32, score: int32, cleared: uint32 });
 
 /** An object of the floor's map. */
 const Spawn = struct('Spawn', { x: float, y: float, kind: oneOf('chest', 'slime', 'bat', 'archer', 'ogre', 'lich') });

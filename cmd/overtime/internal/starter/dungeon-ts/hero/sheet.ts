@@ -19,6 +19,11 @@ export class Item extends struct('Item', {
     return Math.max(10, 20 * this.tier * this.tier);
   }
 
+  /** Names it in a sentence. */
+  get noun(): string {
+    return { '': 'a potion', sword: 'a sword', armor: 'armor' }[this.slot];
+  }
+
   equals(other: Item): boolean {
     return this.slot === other.slot && this.tier === other.tier;
   }

@@ -1,6 +1,6 @@
 // What passes between the town and the crypt.
-import { bool, grant, string, struct, transfer, uint32 } from 'overtime/game';
-import { Item } from './sheet.ts';
+import { bool, grant, own, type Refusal, string, struct, type Tick, transfer, uint32 } from 'overtime/game';
+import { Item, type Sheet } from './sheet.ts';
 
 /** The most players who go into the crypt together. */
 export const partySize = 4;
@@ -16,3 +16,10 @@ export const Parcel = grant('parcel', Item, { refund: true });
 
 /** A message that a player's screen shows for a moment. */
 export const Notice = struct('Notice', { text: string });
+
+/** Adds the item of a parcel if it fits, and tells the player. */
+export function openParcel(t: Tick, to: { number: number; sheet: Sheet }, item: Item): Refusal | void {
+  const refusal = to.sheet.add(item);
+  if (refusal) return refusal;
+  t.send(own(to.number), Notice, { text: `You have received ${item.noun}` });
+}

@@ -1,4 +1,5 @@
 // The game's maps. They are read once, while this module loads.
+import { Tile } from './level.ts';
 import floor1 from './maps/floor1.tmj' with { type: 'json' };
 import floor2 from './maps/floor2.tmj' with { type: 'json' };
 import floor3 from './maps/floor3.tmj' with { type: 'json' };
@@ -11,8 +12,11 @@ import { load } from './tiled.ts';
 /** The tilesets and object templates, by the names under which maps refer to them. */
 const files = { 'tiles.tsj': tiles };
 
-export const townMap = load('town', town, files, ['shop', 'gate']);
+export const townMap = load('town', town, files, { one: ['shop', 'gate'] });
 
-export const floors = [floor1, floor2, floor3, floor4, floor5].map((map, i) =>
-  load(`floor${i + 1}`, map, files, ['chest', 'slime', 'bat', 'archer', 'ogre', 'lich']),
-);
+export const floors = [floor1, floor2, floor3, floor4, floor5].map((map, i) => {
+  const name = `floor${i + 1}`;
+  const level = load(name, map, files, { any: ['chest', 'slime', 'bat', 'archer', 'ogre', 'lich'] });
+  if (!level.tiles.includes(Tile.stairs)) throw new Error(`map ${name}: no visible tile has the class stairs`);
+  return level;
+});

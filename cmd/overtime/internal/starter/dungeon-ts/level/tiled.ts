@@ -60,12 +60,15 @@ export interface Level<C> extends Grid {
   objects: (Point & { kind: C })[];
 }
 
-/** `files` has the tilesets and object templates by name, and `classes` what objects may be besides start. */
+/**
+ * `files` has the tilesets and object templates by name. `classes` says which objects the map may have besides its
+ * start: exactly one of each class in `one`, and any number of those in `any`.
+ */
 export function load<C extends string>(
   name: string,
   map: TiledMap,
   files: Record<string, object>,
-  classes: C[],
+  classes: { one?: C[]; any?: C[] },
 ): Level<C> {
   return naming(`map ${name}`, () => {
     if (map.infinite) throw new Error('infinite maps are not supported');
@@ -73,16 +76,27 @@ export function load<C extends string>(
     const loader = new Loader(map, files);
     for (const layer of map.layers) loader.addLayer(layer, { x: 0, y: 0 });
     const { width, tiles, objects } = loader;
-    const start = objects.find((o) => o.kind === 'start');
-    if (!start) throw new Error('no visible object has the class start');
-    for (const o of objects) {
-      const which = `the ${o.kind} in the tile ${Math.floor(o.x)}, ${Math.floor(o.y)}`;
-      if (o !== start && !classes.includes(o.kind as C)) throw new Error(`${which} is none of ${classes.join(', ')}`);
-      if (!fits(loader, o.x, o.y)) throw new Error(`${which} is too near a wall`);
-    }
+    checkObjects(loader, ['start', ...(classes.one ?? [])], classes.any ?? []);
+    const start = objects.find((o) => o.kind === 'start')!;
     const others = objects.filter((o) => o !== start) as Level<C>['objects'];
     return { width, tiles, start: { x: start.x, y: start.y }, objects: others };
   });
+}
+
+function checkObjects(map: Loader, single: string[], others: string[]): void {
+  const known = [...single, ...others];
+  const seen = new Set<string>();
+  for (const { kind, x, y } of map.objects) {
+    const which = `the ${kind} in the tile ${Math.floor(x)}, ${Math.floor(y)}`;
+    if (!known.includes(kind)) throw new Error(`${which} is none of ${known.join(', ')}`);
+    if (seen.has(kind) && single.includes(kind)) throw new Error(`${which} is the second, and a map can have only one`);
+    const isOutside = x < 0 || y < 0 || x >= map.width || y >= map.tiles.length / map.width;
+    if (isOutside) throw new Error(`${which} is outside the map`);
+    if (!fits(map, x, y)) throw new Error(`${which} is too near a wall, water, a tree, a roof or an empty tile`);
+    seen.add(kind);
+  }
+  const missing = single.find((kind) => !seen.has(kind));
+  if (missing) throw new Error(`no visible object has the class ${missing}`);
 }
 
 /** Puts a place in front of the errors of a function. */

@@ -21,7 +21,7 @@ export const heardWhisper = published(Whispers, (m: Town, t, to, speech) => tell
 export function write(m: Town, t: Tick, line: Partial<Line>): void {
   if (m.chat.length >= chatLines) t.cancel(m.chat.shift()!.timer);
   const id = t.newID();
-  m.chat.push(Line({ ...line, id, timer: t.after(lineSeconds, Expiry, { line: id }) }));
+  m.chat.push(Line({ ...line, id, time: t.now, timer: t.after(lineSeconds, Expiry, { line: id }) }));
 }
 
 export const expire = timer(Expiry, (m: Town, _, { line }) => {

@@ -17,14 +17,14 @@ export const joinParty = command(string, (m: Town, _, player, party) => admit(m,
 
 export const leaveParty = command(nothing, (m: Town, t, player) => m.villager(player)!.foundParty(t));
 
-/** Sends a party into a new crypt. Members who are offline stay behind. */
+/** Sends a party into its crypt, which is new unless members are below. Those who are offline can follow later. */
 export const descend = command(nothing, (m: Town, t, player) => {
   const v = m.villager(player)!;
   if (!v.reaches(m.gate)) return refuse('go to the gate first');
   const members = m.members(v.party).filter((member) => t.player(member.number)?.online && !member.leaving);
   if (members.length === 0) return;
   for (const member of members) member.leaving = true;
-  Descend.send(t, { game: 'crypt' }, { party: v.party }, ...members.map((member) => member.number));
+  Descend.send(t, { game: 'crypt', name: v.party }, { party: v.party }, ...members.map((member) => member.number));
 });
 
 /** After a failure the party is still here, and can try again. */

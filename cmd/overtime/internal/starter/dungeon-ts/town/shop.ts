@@ -1,6 +1,6 @@
 import { command, day, nextTime, nothing, own, receive, refuse, struct, uint32 } from 'overtime/game';
 import { bagSize, Item } from '../hero/sheet.ts';
-import { Notice, Parcel } from '../hero/travel.ts';
+import { Notice, openParcel, Parcel } from '../hero/travel.ts';
 import { Offer, type Town } from './state.ts';
 
 export const dailyReward = 25;
@@ -33,7 +33,7 @@ export const buy = command(Offer, (m: Town, t, player, { item, price }) => {
   Parcel.sendFrom(t, id, id, item);
 });
 
-export const unpack = receive(Parcel, (m: Town, _, player, item) => m.villager(player)!.sheet.add(item));
+export const unpack = receive(Parcel, (m: Town, t, player, item) => openParcel(t, m.villager(player)!, item));
 
 export const sell = command(Item, (m: Town, _, player, item) => {
   const v = m.villager(player)!;
@@ -50,5 +50,5 @@ export const give = command(struct('Gift', { to: uint32, item: Item }), (m: Town
   if (to.sheet.bag.length >= bagSize) return refuse('their bag is full');
   if (!from.sheet.remove(gift.item)) return refuse('you have no such item');
   to.sheet.bag.push(gift.item);
-  t.send(own(to.number), Notice, { text: `${from.name} has given you something` });
+  t.send(own(to.number), Notice, { text: `${from.name} has given you ${gift.item.noun}` });
 });

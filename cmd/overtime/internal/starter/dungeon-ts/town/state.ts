@@ -1,5 +1,5 @@
 // The state of the town.
-import { bool, int32, list, type Of, string, struct, type Tick, uint32 } from 'overtime/game';
+import { bool, int32, list, type Of, string, struct, type Tick, time, uint32 } from 'overtime/game';
 import { Item, Sheet } from '../hero/sheet.ts';
 import { grid, move, Point, position, within } from '../level/level.ts';
 
@@ -43,6 +43,7 @@ export const Line = struct('Line', {
   player: uint32.show('all'),
   name: string.show('all'),
   text: string.show('all'),
+  time: time.show('all'), // so that a page can sort its whispers in
 
   timer: uint32, // that removes it
   about: list(string), // the ids of the players whom it names

@@ -60,7 +60,8 @@ export const town = rules(Town, {
   start: build,
   loaded: build,
   door(_, visitor) {
-    if (visitor.transfer !== Return.name && visitor.free <= keptSeats) return worldFull; // so they wait in line
+    if (visitor.spectator || visitor.transfer === Return.name) return;
+    if (visitor.free <= keptSeats) return worldFull; // so they wait in line
   },
   join,
   renamed(m, _, p) {

@@ -1,8 +1,9 @@
-// Package crypt is the dungeon. Each party gets a match of its own, in which each floor is a round.
+// Package crypt is the dungeon. Each party gets a match, named after its code, in which each floor is a round.
 package crypt
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -46,6 +47,8 @@ func Game() game.Def {
 		Def: game.Def{
 			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
 			Saves: true, SaveName: hero.SaveName, Renames: true,
+			Named:    func(string) ([]byte, error) { return nil, nil }, // admit in main.go keeps players out
+			Overview: true,                                             // so that an operator who watches sees the monsters
 		},
 		Start:   (*Crypt).start,
 		Join:    (*Crypt).join,
@@ -79,11 +82,13 @@ func Game() game.Def {
 
 func (m *Crypt) start(s game.Setup) (err error) {
 	m.Floor = min(s.Round, Floors)
-	m.Map, m.entrance, m.unplaced, err = level.Load("floor" + strconv.Itoa(int(m.Floor)))
-	for _, o := range m.unplaced {
-		if kindOf(o.Class) == "" && o.Class != string(Chest) {
-			return errors.New("floor " + strconv.Itoa(int(m.Floor)) + " has an object of unknown class " + o.Class)
-		}
+	name, classes := "floor"+strconv.Itoa(int(m.Floor)), []string{string(Chest)}
+	for _, kind := range slices.Sorted(maps.Keys(breeds)) {
+		classes = append(classes, string(kind))
+	}
+	m.Map, m.entrance, m.unplaced, err = level.Load(name, level.Classes{Any: classes})
+	if err == nil && !slices.Contains(m.Tiles, level.Stairs) {
+		return errors.New("map " + name + ": no visible tile has the class stairs")
 	}
 	return err
 }

@@ -44,10 +44,12 @@ type Hero struct {
 	talksUntil uint32 // a tick; each line of chat adds a second; since version 4
 }
 
-// leaver is what the crypt remembers of a hero who has left, so that joining again neither heals nor revives them.
+// leaver is what the crypt remembers of a hero who has left, so that they come back as they were.
 type leaver struct {
 	id                string
 	health, maxHealth int32
+	score             int32  // since version 4
+	cleared           uint32 // likewise
 }
 
 const maxLeavers = 32
@@ -106,6 +108,7 @@ func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 	h.id, h.Point, h.Hue, h.Health = p.ID, m.entrance, hero.Hue(p), min(h.MaxHealth, h.Health+h.MaxHealth/3)
 	if i := slices.IndexFunc(m.leavers, func(l leaver) bool { return l.id == p.ID }); i >= 0 {
 		h.Health, h.MaxHealth = m.leavers[i].health, m.leavers[i].maxHealth
+		h.Score, h.cleared = m.leavers[i].score, m.leavers[i].cleared
 		m.leavers = slices.Delete(m.leavers, i, i+1)
 	}
 	m.Move(&h.Point, float64(p.Number%2)*0.8, float64(p.Number/2%2)*0.8)
@@ -113,7 +116,8 @@ func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 
 func (m *Crypt) leave(t *structs.Tick, number uint32) {
 	if h := m.hero(number); h != nil && h.id != "" {
-		m.leavers = append(m.leavers[max(0, len(m.leavers)+1-maxLeavers):], leaver{h.id, h.Health, h.MaxHealth})
+		gone := leaver{h.id, h.Health, h.MaxHealth, h.Score, h.cleared}
+		m.leavers = append(m.leavers[max(0, len(m.leavers)+1-maxLeavers):], gone)
 	}
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == number })
 	m.checkDefeat(t, 3)

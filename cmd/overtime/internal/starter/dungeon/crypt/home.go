@@ -2,6 +2,7 @@ package crypt
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/overtime-server/overtime/cmd/overtime/internal/starter/dungeon/hero"
 	"github.com/overtime-server/overtime/game"
@@ -19,7 +20,7 @@ func (m *Crypt) everybody() (players []uint32) {
 	return players
 }
 
-// sendHome transfers players to their town. The match ends by itself when the last one has left.
+// sendHome transfers players to their town.
 func (m *Crypt) sendHome(t *structs.Tick, victory bool, players ...uint32) {
 	if len(players) == 0 {
 		return
@@ -34,8 +35,12 @@ func (m *Crypt) sendHome(t *structs.Tick, victory bool, players ...uint32) {
 }
 
 // returned gets the outcome. After a failure the players are still here, and can flee.
-func (m *Crypt) returned(t *structs.Tick, _ hero.Report, r game.TransferResult) {
+func (m *Crypt) returned(t *structs.Tick, report hero.Report, r game.TransferResult) {
 	if r.Err == nil {
+		stays := func(h Hero) bool { return !slices.Contains(r.Players, h.Number) }
+		if report.Victory || !slices.ContainsFunc(m.Heroes, stays) {
+			t.Finish(nil) // so that the party's next trip leads to a new crypt
+		}
 		return
 	}
 	t.Log("a party cannot go home", "err", r.Err)

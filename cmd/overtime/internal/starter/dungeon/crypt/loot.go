@@ -78,8 +78,8 @@ func (m *Crypt) pickUp(t *structs.Tick, h *Hero) {
 	t.Send(game.Own(h.Number), Found{loot})
 }
 
-func (m *Crypt) unpack(_ *structs.Tick, number uint32, item hero.Item) error {
-	return m.sheet(number).Add(item)
+func (m *Crypt) unpack(t *structs.Tick, number uint32, item hero.Item) error {
+	return m.sheet(number).Unpack(t, number, item)
 }
 
 func (h *Hero) hasRoom(l Loot) bool {

@@ -39,6 +39,17 @@ type Item struct {
 // Price returns what the shop asks for the item, in gold.
 func (i Item) Price() int32 { return max(10, 20*i.Tier*i.Tier) }
 
+// Noun names the item in a sentence.
+func (i Item) Noun() string {
+	switch i.Slot {
+	case Sword:
+		return "a sword"
+	case Armor:
+		return "armor"
+	}
+	return "a potion"
+}
+
 // Hue returns the color of a player's hero, in degrees.
 func Hue(p game.Player) uint32 { return crc32.ChecksumIEEE([]byte(p.ID)) % 360 }
 

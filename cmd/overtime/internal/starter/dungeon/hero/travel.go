@@ -1,6 +1,9 @@
 package hero
 
-import "github.com/overtime-server/overtime/game/structs"
+import (
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
 
 // PartySize is the most players who go into the crypt together.
 const PartySize = 4
@@ -25,6 +28,15 @@ var (
 
 // Parcel delivers an item to a player, in whichever game they are or enter next. It waits while the item does not fit.
 var Parcel = structs.Grant[Item]{Name: "parcel", Refund: true}
+
+// Unpack adds the item of a Parcel if it fits, and tells the player.
+func (s *Sheet) Unpack(t *structs.Tick, number uint32, item Item) error {
+	if err := s.Add(item); err != nil {
+		return err
+	}
+	t.Send(game.Own(number), Notice{Text: "You have received " + item.Noun()})
+	return nil
+}
 
 // Notice is a message that a player's screen shows for a moment.
 type Notice struct{ Text string }

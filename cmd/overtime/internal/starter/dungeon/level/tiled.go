@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
@@ -72,17 +73,23 @@ type loader struct {
 	objects []Object
 }
 
-// Load reads the file maps/NAME.tmj as Tiled shows it, or returns an error that names what the game cannot show. start
-// is the map's object of class "start".
-func Load(name string) (m Map, start Point, objects []Object, err error) {
-	l := loader{readFile: files.ReadFile}
-	if start, err = l.load(name); err != nil {
-		err = fmt.Errorf("map %s: %w", name, err)
-	}
-	return l.Map, start, l.objects, err
+// Classes says which objects a map may have besides its start.
+type Classes struct {
+	One []string // it needs exactly one of each
+	Any []string
 }
 
-func (l *loader) load(name string) (start Point, err error) {
+// Load reads the file maps/NAME.tmj as Tiled shows it, or returns an error that names what the game cannot show. start
+// is the map's object of class "start".
+func Load(name string, classes Classes) (m Map, start Point, objects []Object, err error) {
+	l := loader{readFile: files.ReadFile}
+	if start, err = l.load(name, classes); err != nil {
+		return Map{}, Point{}, nil, fmt.Errorf("map %s: %w", name, err)
+	}
+	return l.Map, start, l.objects, nil
+}
+
+func (l *loader) load(name string, classes Classes) (start Point, err error) {
 	f := &l.file
 	if err := l.read(name+".tmj", f); err != nil {
 		return start, err
@@ -104,17 +111,36 @@ func (l *loader) load(name string) (start Point, err error) {
 			return start, err
 		}
 	}
-	for _, o := range l.objects {
-		if !l.fits(o.X, o.Y) {
-			return start, fmt.Errorf("the %s in the tile %d, %d is too near a wall", o.Class, int(o.X), int(o.Y))
-		}
+	if err := l.checkObjects(append([]string{"start"}, classes.One...), classes.Any); err != nil {
+		return start, err
 	}
 	i := slices.IndexFunc(l.objects, func(o Object) bool { return o.Class == "start" })
-	if i < 0 {
-		return start, errors.New("no visible object has the class start")
-	}
 	start, l.objects = l.objects[i].Point, slices.Concat(l.objects[:i], l.objects[i+1:])
 	return start, nil
+}
+
+func (l *loader) checkObjects(single, others []string) error {
+	known, seen := slices.Concat(single, others), map[string]bool{}
+	for _, o := range l.objects {
+		which := fmt.Sprintf("the %s in the tile %v, %v", o.Class, math.Floor(o.X), math.Floor(o.Y))
+		switch {
+		case !slices.Contains(known, o.Class):
+			return fmt.Errorf("%s is none of %s", which, strings.Join(known, ", "))
+		case seen[o.Class] && slices.Contains(single, o.Class):
+			return fmt.Errorf("%s is the second, and a map can have only one", which)
+		case o.X < 0 || o.Y < 0 || o.X >= float64(l.file.Width) || o.Y >= float64(l.file.Height):
+			return fmt.Errorf("%s is outside the map", which)
+		case !l.fits(o.X, o.Y):
+			return fmt.Errorf("%s is too near a wall, water, a tree, a roof or an empty tile", which)
+		}
+		seen[o.Class] = true
+	}
+	for _, class := range single {
+		if !seen[class] {
+			return fmt.Errorf("no visible object has the class %s", class)
+		}
+	}
+	return nil
 }
 
 func (l *loader) read(name string, into any) error {
@@ -122,7 +148,10 @@ func (l *loader) read(name string, into any) error {
 	if err != nil {
 		return fmt.Errorf("%s must be a JSON file (.tmj, .tsj or .tj) in level/maps", name)
 	}
-	return json.Unmarshal(data, into)
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
 }
 
 func (l *loader) readTileset(set *tileset) error {

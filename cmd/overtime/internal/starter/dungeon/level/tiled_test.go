@@ -29,7 +29,10 @@ func TestTiledFeatures(t *testing.T) {
 		"maps/chest.tj": `{"tileset": {"firstgid": 1, "source": "props.tsj"},
 			"object": {"gid": 1, ` + size + `}}`,
 	}
-	for name, c := range map[string]struct{ header, tileset, below, above, want, refusal string }{
+	for name, c := range map[string]struct {
+		header, tileset, below, above, want, refusal string
+		one                                          []string
+	}{
 		"objects below the ground": {below: objects(point), want: chest},
 		"class as in Tiled 1.9":    {above: objects(`{"class": "chest", "x": 40, "y": 8}`), want: chest},
 		"rectangle":                {above: objects(`{"type": "chest", "x": 32, "y": 0, ` + size + `}`), want: chest},
@@ -51,6 +54,14 @@ func TestTiledFeatures(t *testing.T) {
 
 		"under a wall": {below: objects(`{"type": "bat", "x": 40, "y": 24}`), above: tiles(1, ""),
 			refusal: "the bat in the tile 2, 1 is too near a wall"},
+		"one of its class": {one: []string{"chest"}, above: objects(point), want: chest},
+		"two of its class": {one: []string{"chest"}, above: objects(point + "," + point),
+			refusal: "the chest in the tile 2, 0 is the second"},
+		"hidden gate": {one: []string{"gate"}, above: objects(`{"type": "gate", "visible": false}`),
+			refusal: "no visible object has the class gate"},
+		"two starts":        {above: objects(`{"type": "start", "x": 40, "y": 8}`), refusal: "2, 0 is the second"},
+		"unknown class":     {above: objects(`{"type": "Bat", "x": 40, "y": 8}`), refusal: "none of start, chest, bat"},
+		"outside":           {above: objects(`{"type": "bat", "x": -8, "y": 8}`), refusal: "-1, 0 is outside the map"},
 		"infinite":          {header: `"infinite": true`, refusal: "infinite"},
 		"isometric":         {header: `"orientation": "isometric"`, refusal: "isometric"},
 		"base64":            {above: `{"type": "tilelayer", "data": "AAAA"}`, refusal: "CSV"},
@@ -80,7 +91,7 @@ func TestTiledFeatures(t *testing.T) {
 			}
 			return files.ReadFile(name)
 		}}
-		start, err := l.load("test")
+		start, err := l.load("test", Classes{One: c.one, Any: []string{"chest", "bat"}})
 		if c.refusal != "" {
 			if err == nil || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%s: the error is %v, want one with %q", name, err, c.refusal)

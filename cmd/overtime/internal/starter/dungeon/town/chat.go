@@ -15,10 +15,11 @@ const (
 
 // Line is an entry of the chat. The town's own lines have no name.
 type Line struct {
-	ID     uint32 `show:"id"`
-	Player uint32 `show:"all"`
-	Name   string `show:"all"`
-	Text   string `show:"all"`
+	ID     uint32    `show:"id"`
+	Player uint32    `show:"all"`
+	Name   string    `show:"all"`
+	Text   string    `show:"all"`
+	Time   game.Time `show:"all"` // so that a page can sort its whispers in; since version 4
 
 	timer uint32   // of its Expiry; since version 2
 	about []string // the ids of the players whom it names; since version 3
@@ -71,7 +72,7 @@ func (m *Town) write(t *structs.Tick, line Line) {
 		t.Cancel(m.Chat[0].timer)
 		m.Chat = slices.Delete(m.Chat, 0, 1)
 	}
-	line.ID = t.NewID()
+	line.ID, line.Time = t.NewID(), t.Now()
 	line.timer = t.After(lineSeconds, Expiry{line.ID})
 	m.Chat = append(m.Chat, line)
 }

@@ -42,7 +42,7 @@ func (m *Town) leaveParty(t *structs.Tick, number uint32, _ struct{}) error {
 	return nil
 }
 
-// descend sends a party into a new crypt. Members who are offline stay behind.
+// descend sends a party into its crypt, which is new unless members are below. Those who are offline can follow later.
 func (m *Town) descend(t *structs.Tick, number uint32, _ struct{}) error {
 	v := m.villager(number)
 	if !v.Within(m.Gate, reach) {
@@ -56,7 +56,7 @@ func (m *Town) descend(t *structs.Tick, number uint32, _ struct{}) error {
 		}
 	}
 	if len(players) > 0 {
-		hero.Descend.Send(t, game.Destination{Game: "crypt"}, hero.Trip{Party: v.Party}, players...)
+		hero.Descend.Send(t, game.Destination{Game: "crypt", Name: v.Party}, hero.Trip{Party: v.Party}, players...)
 	}
 	return nil
 }

@@ -66,8 +66,8 @@ func (m *Town) buy(t *structs.Tick, number uint32, offer Offer) error {
 	return nil
 }
 
-func (m *Town) unpack(_ *structs.Tick, number uint32, item hero.Item) error {
-	return m.sheet(number).Add(item)
+func (m *Town) unpack(t *structs.Tick, number uint32, item hero.Item) error {
+	return m.sheet(number).Unpack(t, number, item)
 }
 
 func (m *Town) sell(_ *structs.Tick, number uint32, item hero.Item) error {
@@ -101,6 +101,6 @@ func (m *Town) give(t *structs.Tick, number uint32, gift Gift) error {
 		return err
 	}
 	to.Sheet.Bag = append(to.Sheet.Bag, gift.Item)
-	t.Send(game.Own(to.Number), hero.Notice{Text: from.Name + " has given you something"})
+	t.Send(game.Own(to.Number), hero.Notice{Text: from.Name + " has given you " + gift.Item.Noun()})
 	return nil
 }

@@ -106,15 +106,13 @@ func checkName(name string) (settings []byte, err error) {
 // build sets the map and the stock.
 func (m *Town) build() (err error) {
 	var objects []level.Object
-	m.Map, m.square, objects, err = level.Load("town")
+	m.Map, m.square, objects, err = level.Load("town", level.Classes{One: []string{"shop", "gate"}})
 	for _, o := range objects {
 		switch o.Class {
 		case "shop":
 			m.Shop = o.Point
 		case "gate":
 			m.Gate = o.Point
-		default:
-			return errors.New("the town has an object of unknown class " + o.Class)
 		}
 	}
 	m.Stock = stock()
@@ -147,7 +145,7 @@ func (m *Town) sheet(number uint32) *hero.Sheet {
 }
 
 func (m *Town) door(v game.Visitor) error {
-	if v.Transfer != hero.Return.Name && v.Free <= keptSeats {
+	if !v.Spectator && v.Transfer != hero.Return.Name && v.Free <= keptSeats {
 		return game.ErrWorldFull // so they wait in line
 	}
 	return nil

@@ -20,13 +20,24 @@ function effect({ slot, tier }: Item): string {
 export interface Action {
   readonly text: string;
   readonly disabled?: boolean;
-  readonly run: () => void;
+  /** It shows its own errors. */
+  readonly run: () => Promise<unknown>;
+}
+
+/** The second half of a double click must not hit the button that has just appeared under the pointer. */
+async function press(click: MouseEvent, { run }: Action): Promise<void> {
+  if (click.detail > 1) return;
+  const goods = byId('goods');
+  goods.inert = true; // not every browser counts taps
+  await Promise.all([run(), new Promise((done) => setTimeout(done, 400))]);
+  goods.inert = false;
 }
 
 function row(item: Item, note: string, actions: Action[]): HTMLElement {
-  const buttons = actions.map(({ text, run, disabled = false }) => element('button', { onclick: run, disabled }, text));
+  const buttons = actions.map((action) =>
+    element('button', { onclick: (click) => press(click, action), disabled: action.disabled ?? false }, action.text));
   const text = element('span', {}, `${itemName(item)} `, element('small', {}, effect(item) + note));
-  return element('li', {}, paintSprite(item.slot || 'potion', itemColor(item)), text, ...buttons);
+  return element('li', {}, paintSprite(item.slot || 'potion', itemColor(item)), text, element('div', {}, ...buttons));
 }
 
 export function showBag(sheet: Sheet, actions: (item: Item) => Action[] = () => []): void {

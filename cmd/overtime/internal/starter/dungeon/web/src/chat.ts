@@ -12,8 +12,8 @@ interface OnlinePlayer {
   readonly game: string;
 }
 
-/** Only the lines of the town's history have an id. */
-type Entry = Said & { readonly id?: number };
+/** Its time is by the device's clock. */
+type Entry = Said & { readonly time: number };
 
 export function setUpChat(town: TypedMatch<Town>, crypt: TypedMatch<Crypt>, server: Server): void {
   const add = setUpLines(town);
@@ -50,25 +50,30 @@ export function setUpChat(town: TypedMatch<Town>, crypt: TypedMatch<Crypt>, serv
 
 /** Shows the town's history. Returns a function that adds a line which is not part of that. */
 function setUpLines(town: TypedMatch<Town>): (line: Said) => void {
-  let entries: Entry[] = [];
-  const show = (list: Entry[]): void => {
-    entries = list.slice(-40);
-    const lines = entries.slice(-6).map(({ name, text, private: isWhisper }) => {
+  let history: Entry[] = [];
+  let heard: Entry[] = [];
+  const show = (): void => {
+    const newest = [...history, ...heard].sort((a, b) => a.time - b.time).slice(-6);
+    const lines = newest.map(({ name, text, private: isWhisper }) => {
       const className = isWhisper ? 'whisper' : name ? '' : 'news';
       return element('li', { className }, element('b', {}, name && `${name}: `), text);
     });
     byId('lines').replaceChildren(...lines);
   };
 
-  let known = new Set<number | undefined>();
   const showHistory = onChange((chat: readonly Line[]) => {
-    const added = chat.filter(({ id }) => !known.has(id)).map((line) => ({ ...line, private: false }));
-    known = new Set(chat.map(({ id }) => id));
-    // The history also has what the player has heard in a crypt.
-    show([...entries.filter((entry) => entry.private || known.has(entry.id)), ...added]);
+    const offset = Date.now() - town.client.now(); // the device's own date may be wrong
+    history = chat.map(({ name, text, time }) => ({ name, text, time: time + offset, private: false }));
+    heard = heard.filter((entry) => entry.private); // the history also has what the player has heard in a crypt
+    show();
   });
   town.subscribe((state) => showHistory(state.chat));
-  return (line) => show([...entries, line.private ? { ...line, name: `${line.name} (whisper)` } : line]);
+  return (line) => {
+    const name = line.private ? `${line.name} (whisper)` : line.name;
+    const time = Math.max(Date.now(), history.at(-1)?.time ?? 0);
+    heard = [...heard.slice(-40), { ...line, name, time }];
+    show();
+  };
 }
 
 function setUpOnline(server: Server, choose: (player: OnlinePlayer) => void): void {

@@ -23,13 +23,14 @@ interface Floater extends Point {
 export function showCrypt(crypt: TypedMatch<Game>): (now: number) => void {
   let floaters: Floater[] = [];
   let shaken = 0;
+  const followed = (): number => crypt.viewpoint.player || crypt.player;
   const float = ({ x, y }: Point, text: string, color: string): void => {
     floaters.push({ x, y, text, color, born: performance.now() });
   };
   crypt.on('notice', ({ text }) => notify(text));
   crypt.on('hit', (hit) => {
     float(hit, `${hit.damage}`, hit.player ? '#ff5d73' : 'white');
-    if (hit.player === crypt.player) shaken = performance.now();
+    if (hit.player === followed()) shaken = performance.now();
   });
   crypt.on('found', ({ loot }) => float(loot, loot.amount ? `+${loot.amount}` : itemName(loot.item), '#ffd257'));
   byId('drink').onclick = () => crypt.call('drink').catch(notify);
@@ -47,19 +48,23 @@ export function showCrypt(crypt: TypedMatch<Game>): (now: number) => void {
 
   return (now) => {
     const state = crypt.frame();
-    const me = state?.heroes.find((h) => h.number === crypt.player);
-    if (!state || !me) return;
+    if (!state) return;
+    // An operator has no hero. They follow a player, or see the whole floor.
+    const me = state.heroes.find((h) => h.number === followed());
     document.body.className = 'crypt';
     enterFloor(crypt.client.welcome?.match, state.floor);
-    showSheet(me.sheet);
     byId('place').textContent = `Floor ${state.floor}`;
-    byId('leaving').hidden = !me.leaving;
-    byId('score').textContent = `${me.score} points`;
-    byId<HTMLMeterElement>('health').value = me.health / me.maxHealth;
+    for (const id of ['gold', 'score', 'health']) byId(id).hidden = !me;
+    if (me) {
+      showSheet(me.sheet);
+      byId('leaving').hidden = !me.leaving;
+      byId('score').textContent = `${me.score} points`;
+      byId<HTMLMeterElement>('health').value = me.health / me.maxHealth;
+    }
 
     const shake = Math.max(0, 1 - (now - shaken) / 200) * 0.15 * Math.sin(now / 12);
     floaters = floaters.filter((f) => now - f.born < 900);
-    beginFrame(ground, { x: me.x + shake, y: me.y }, false);
+    beginFrame(ground, me && { x: me.x + shake, y: me.y }, false);
     drawStairs(state, me, now);
     for (const loot of state.loot) drawLoot(loot, now);
     for (const monster of state.monsters.toSorted((a, b) => a.y - b.y)) {
@@ -70,19 +75,21 @@ export function showCrypt(crypt: TypedMatch<Game>): (now: number) => void {
       disc(bolt, 0.22, '#ff5d7366');
       disc(bolt, 0.11, '#ffe3c4');
     }
-    darkness.draw(me, now);
+    if (me) darkness.draw(me, now);
     for (const hero of state.heroes) if (hero !== me) drawHero(hero, false, now); // friends show through the dark
-    drawHero(me, true, now);
+    if (me) drawHero(me, true, now);
     for (const f of floaters) label(f.text, f, 0.7 + (now - f.born) / 1100, f.color, 0.42);
     endFrame();
   };
 }
 
-function drawStairs(state: State, me: Hero, now: number): void {
-  const i = state.tiles.indexOf(Tile.stairs);
-  const at = { x: (i % state.width) + 0.5, y: Math.floor(i / state.width) + 0.5 };
-  disc(at, 0.75 + 0.08 * Math.sin(now / 250), state.sealed ? '#e04b4b55' : '#7df2ff55');
-  if (distance(me, at) < 3) label(state.sealed ? 'Sealed' : 'Gather here', at, 0.9);
+function drawStairs(state: State, me: Hero | undefined, now: number): void {
+  for (const [i, tile] of state.tiles.entries()) {
+    if (tile !== Tile.stairs) continue;
+    const at = { x: (i % state.width) + 0.5, y: Math.floor(i / state.width) + 0.5 };
+    disc(at, 0.75 + 0.08 * Math.sin(now / 250), state.sealed ? '#e04b4b55' : '#7df2ff55');
+    if (me && distance(me, at) < 3) label(state.sealed ? 'Sealed' : 'Gather here', at, 0.9);
+  }
 }
 
 function drawLoot(loot: Loot, now: number): void {
@@ -91,12 +98,12 @@ function drawLoot(loot: Loot, now: number): void {
   if (name) figure(sprite(name, itemColor(loot.item)), loot, { lift, size: name === 'chest' ? 1.15 : 0.9 });
 }
 
-function drawMonster(monster: Monster, me: Hero, struck: boolean, now: number): void {
+function drawMonster(monster: Monster, me: Hero | undefined, struck: boolean, now: number): void {
   const { kind, windUp, health, maxHealth } = monster;
   const boss = kind === 'ogre' || kind === 'lich';
   if (windUp > 0) disc(monster, monster.reach || 0.6, `rgb(255 60 60 / ${Math.max(0.12, 0.45 - windUp / 50)})`);
   const bob = Math.abs(Math.sin(now / (kind === 'bat' ? 90 : 220) + monster.id));
-  const pose = { mirror: me.x < monster.x, lift: kind === 'bat' ? 0.3 + 0.15 * bob : 0.06 * bob };
+  const pose = { mirror: !!me && me.x < monster.x, lift: kind === 'bat' ? 0.3 + 0.15 * bob : 0.06 * bob };
   if (kind) figure(sprite(kind, '', struck), monster, { ...pose, size: boss ? 1.7 : 1.15 });
   if (health < maxHealth) bar(health / maxHealth, monster, boss ? 1.5 : 0.8, '#e04b4b');
 }

@@ -12,15 +12,18 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** Shows a text or an error for a moment: in the open dialog, or else over the scene. */
+export const openDialog = () => document.querySelector<HTMLDialogElement>('dialog[open]');
+
+/** Shows a text or an error for a moment. */
 export function notify(what: unknown): void {
-  const text = what instanceof Error ? what.message : String(what);
-  const notice = element('p', { className: 'panel' }, text);
-  const reply = document.querySelector('dialog[open] .reply');
-  if (reply) reply.replaceChildren(Object.assign(notice, { className: '' }));
-  else byId('notices').append(notice);
-  setTimeout(() => notice.remove(), 3500);
+  const notice = element('p', { className: 'panel' }, what instanceof Error ? what.message : String(what));
+  byId('notices').append(notice);
+  requestAnimationFrame(() => setTimeout(() => notice.remove(), 3500)); // a hidden tab has no frames, so it waits
 }
+
+// A dialog covers and disables the rest of the page, so the notices move into it.
+new MutationObserver(() => (openDialog() ?? document.body).append(byId('notices')))
+  .observe(document.body, { subtree: true, attributeFilter: ['open'] });
 
 /** Returns a function that calls update unless its arguments are the same as in the last call. */
 export function onChange<A extends unknown[]>(update: (...values: A) => void): (...values: A) => void {

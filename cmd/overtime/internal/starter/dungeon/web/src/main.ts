@@ -1,14 +1,15 @@
 // Connects to the town, follows the player into crypts and back, and starts the screen.
 
 import {
-  bind, type Client, connect, describeWait, openReplay, type QueueStatus, Server, ServerError, type TypedMatch,
+  bind, type Client, connect, describeWait, openReplay, type QueueStatus, Server, ServerError, showAnnouncements,
+  type TypedMatch,
 } from 'overtime-client';
 import { finishSignIn, playerName } from './account';
 import { setUpChat } from './chat';
 import { input } from './controls';
 import type { Game as Crypt } from './crypt.gen';
 import { showCrypt } from './crypt';
-import { byId, notify } from './dom';
+import { byId, notify, openDialog } from './dom';
 import { type Game as Town, version } from './town.gen';
 import { showTown } from './town';
 
@@ -32,7 +33,9 @@ async function show(client: Client): Promise<void> {
   // One client follows all transfers. Each typed match is active while the player is in its game.
   const town: TypedMatch<Town> = bind(client, 'town');
   const crypt: TypedMatch<Crypt> = bind(client, 'crypt');
-  client.on('moved', () => document.querySelector<HTMLDialogElement>('dialog[open]')?.close());
+  showAnnouncements(client); // from an operator
+  client.on('moved', () => openDialog()?.close());
+  client.on('end', () => openDialog()?.close());
   town.input(input);
   crypt.input(input);
   setUpChat(town, crypt, server);
@@ -54,19 +57,23 @@ async function show(client: Client): Promise<void> {
   cancelAnimationFrame(frame);
 }
 
-const replay = openReplay(server); // if the address has #replay=TOKEN
-if (replay) await show(replay); // leaving it loads the page again
-
-await finishSignIn(server).catch(notify);
-const name = server.account?.name ?? (await playerName());
-for (;;) {
-  try {
-    await play(name);
-  } catch (error) {
-    status.textContent = (error as Error).message;
-    if (error instanceof ServerError && error.outdated) reload.hidden = false;
-    // A ban or an old page lasts. An outage does not, and after an expired sign-in the player is a guest again.
-    if (error instanceof ServerError && [400, 403, 404].includes(error.status)) break;
+/** Enters again whenever the place is lost. */
+async function keepPlaying(): Promise<void> {
+  await finishSignIn(server).catch(notify);
+  const name = server.account?.name ?? (await playerName());
+  for (;;) {
+    try {
+      await play(name);
+    } catch (error) {
+      status.textContent = (error as Error).message;
+      if (error instanceof ServerError && error.outdated) reload.hidden = false;
+      // A ban or an old page lasts. An outage does not, and after an expired sign-in the player is a guest again.
+      if (error instanceof ServerError && [400, 403, 404].includes(error.status)) return;
+    }
+    await new Promise((done) => setTimeout(done, 2000));
   }
-  await new Promise((done) => setTimeout(done, 2000));
 }
+
+const viewer = openReplay(server); // the operator's console links to #watch= and #replay=
+document.body.toggleAttribute('data-watching', viewer !== undefined);
+await (viewer ? show(viewer) : keepPlaying());

@@ -7,11 +7,16 @@ import { PIXELS, type Point } from './ground';
 const canvas = byId<HTMLCanvasElement>('scene');
 export const pen = canvas.getContext('2d')!;
 
-/** Starts a frame: draws the ground around a point. With clamp, the view stays within the map if it can. */
-export function beginFrame(ground: HTMLCanvasElement, center: Point, clamp: boolean): void {
+/**
+ * Starts a frame: draws the ground around a point, or without one all of it. With clamp, the view stays within the map
+ * if it can.
+ */
+export function beginFrame(ground: HTMLCanvasElement, center: Point | undefined, clamp: boolean): void {
   const [width, height] = [Math.round(innerWidth * devicePixelRatio), Math.round(innerHeight * devicePixelRatio)];
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
-  const scale = PIXELS * Math.max(1, Math.round(Math.sqrt(width * height) / 17 / PIXELS)); // pixels stay square
+  const near = Math.max(1, Math.round(Math.sqrt(width * height) / 17 / PIXELS)); // pixels stay square
+  const scale = PIXELS * (center ? near : Math.min(width / ground.width, height / ground.height));
+  center ??= { x: ground.width / PIXELS / 2, y: ground.height / PIXELS / 2 };
   const offset = (view: number, size: number, at: number): number => {
     const [centered, spare] = [view / 2 - at * scale, view - (size / PIXELS) * scale];
     return Math.round(!clamp ? centered : spare > 0 ? spare / 2 : Math.min(0, Math.max(spare, centered)));

@@ -82,6 +82,7 @@ export interface Line {
   readonly player: number;
   readonly name: string;
   readonly text: string;
+  readonly time: number;
 }
 
 export interface Whisper {

@@ -20,32 +20,39 @@ export function showTown(town: Town, server: Server): (now: number) => void {
   town.on('notice', ({ text }) => notify(text));
   const bubbles = setUpBubbles(town);
   const showParty = setUpParty(town, server);
-  const showTrade = onChange((sheet: Sheet, atShop: boolean, neighbor?: number) => {
-    setUpTrade(town, sheet, atShop, neighbor);
-  });
+  const chooseRecipient = setUpRecipient();
+  const showTrade = setUpTrade(town);
   const showReward = setUpReward(town);
   setUpBoard(town, server);
   let ground: HTMLCanvasElement;
   let painted: State['tiles'] | undefined; // the same object until a deploy changes the map
 
-  return (now) => {
-    const state = town.frame();
-    const me = state?.villagers.find((v) => v.number === town.player);
-    if (!state || !me) return;
-    document.body.className = 'town';
-    byId('place').textContent = 'Harbor';
+  function showControls(state: State, me: Villager): void {
     byId('leaving').hidden = !me.leaving;
     const wait = (me.sheet.nextReward ?? 0) - town.client.now(); // the device's own date may be wrong
     showReward(Math.max(0, Math.ceil(wait / 1000)));
 
     const [atShop, atGate] = [distance(me, state.shop) < REACH, distance(me, state.gate) < REACH];
-    const neighbor = state.villagers.find((v) => v !== me && v.online && distance(me, v) < REACH);
-    showTrade(me.sheet, atShop, neighbor?.number);
+    const neighbors = state.villagers.filter((v) => v !== me && v.online && distance(me, v) < REACH);
+    const to = chooseRecipient(neighbors.toSorted((a, b) => distance(me, a) - distance(me, b)));
+    byId('gifts').hidden = me.sheet.bag.length === 0 || (!to && neighbors.length === 0);
+    showTrade(me.sheet, atShop, to?.number, to?.name, neighbors.some((v) => v.number === to?.number));
     showParty(me.party ?? '', state.villagers.filter((v) => v.partyID === me.partyID).map((v) => v.name).join('\n'));
     const use = byId('use');
     use.hidden = !atShop && !atGate;
     byId('usage').textContent = atShop ? 'Shop' : 'Descend';
     use.onclick = () => (atShop ? byId<HTMLDialogElement>('bag').showModal() : town.call('descend').catch(notify));
+  }
+
+  return (now) => {
+    const state = town.frame();
+    if (!state) return;
+    // An operator has no villager. They follow a player, or see the whole town.
+    const me = state.villagers.find((v) => v.number === (town.viewpoint.player || town.player));
+    document.body.className = 'town';
+    byId('place').textContent = 'Harbor';
+    byId('gold').hidden = !me;
+    if (me) showControls(state, me);
 
     if (state.tiles !== painted) [ground, painted] = [paintGround(state, 35, true), state.tiles];
     beginFrame(ground, me, true);
@@ -54,14 +61,14 @@ export function showTown(town: Town, server: Server): (now: number) => void {
   };
 }
 
-function drawTown(state: State, me: Villager, bubbles: Map<number, string>, now: number): void {
+function drawTown(state: State, me: Villager | undefined, bubbles: Map<number, string>, now: number): void {
   figure(sprite('hero', '#8a5a38'), state.shop, { lift: 0.03 * Math.sin(now / 400) });
   figure(sprite('chest'), { x: state.shop.x - 1, y: state.shop.y });
   label('Shop', state.shop, 0.8, '#ffd257', 0.4);
   label('▲ To the Crypt', state.gate, -2.6, '#ffd257', 0.4);
   for (const v of state.villagers.toSorted((a, b) => a.y - b.y)) {
     figure(sprite('hero', heroColor(v.hue)), v, { ...walking(v.number, v, now), faint: !v.online });
-    label(v.name, v, 0.75, v.partyID === me.partyID ? '#9fffb0' : 'white');
+    label(v.name, v, 0.75, v.partyID === me?.partyID ? '#9fffb0' : 'white');
     label(bubbles.get(v.number) ?? '', v, 1.15, '#fff3c4', 0.34);
   }
 }
@@ -82,22 +89,47 @@ function setUpBubbles(town: Town): Map<number, string> {
   return bubbles;
 }
 
-function setUpTrade(town: Town, sheet: Sheet, atShop: boolean, neighbor: number | undefined): void {
-  const to = town.state?.villagers.find((v) => v.number === neighbor);
+/**
+ * Returns a function that takes the neighbors, the nearest first, and returns who gets gifts. While the bag is open,
+ * only the player changes that.
+ */
+function setUpRecipient(): (neighbors: Villager[]) => Villager | undefined {
+  const menu = byId<HTMLSelectElement>('recipient');
+  let chosen: Villager | undefined;
+  let offered: Villager[] = [];
+  menu.onchange = () => (chosen = offered.find((v) => String(v.number) === menu.value));
+  const showMenu = onChange((_key: string) => {
+    menu.replaceChildren(new Option('nobody', ''), ...offered.map((v) => new Option(v.name, String(v.number))));
+    menu.value = String(chosen?.number ?? '');
+  });
+  return (neighbors) => {
+    if (!byId<HTMLDialogElement>('bag').open) chosen = neighbors[0];
+    const others = neighbors.filter((v) => v.number !== chosen?.number);
+    offered = [...(chosen ? [chosen] : []), ...others].sort((a, b) => a.number - b.number);
+    showMenu(JSON.stringify([chosen?.number, offered.map((v) => [v.number, v.name])]));
+    return chosen;
+  };
+}
+
+/** Returns a function that shows the bag and the shop. */
+function setUpTrade(town: Town) {
   const sell = (item: Item): Action => ({
     text: `Sell for ${baseResale * item.tier ** 2}`,
     run: () => town.call('sell', item).catch(notify),
   });
-  const give = (item: Item, { number, name }: Villager): Action => ({
-    text: `Give to ${name}`,
-    run: () => town.call('give', { to: number, item }).catch(notify),
+  return onChange((sheet: Sheet, atShop: boolean, to?: number, name?: string, isNear?: boolean) => {
+    const give = (item: Item, number: number): Action => ({
+      text: `Give to ${name}`,
+      disabled: !isNear,
+      run: () => town.call('give', { to: number, item }).catch(notify),
+    });
+    showBag(sheet, (item) => [...(to ? [give(item, to)] : []), ...(atShop ? [sell(item)] : [])]);
+    showStock(atShop ? (town.state?.stock ?? []) : [], (offer) => ({
+      text: `${offer.price} gold`,
+      disabled: offer.price > (sheet.gold ?? 0),
+      run: () => town.call('buy', offer).then(() => notify(`${itemName(offer.item)} ordered`), notify),
+    }));
   });
-  showBag(sheet, (item) => [...(atShop ? [sell(item)] : []), ...(to ? [give(item, to)] : [])]);
-  showStock(atShop ? (town.state?.stock ?? []) : [], (offer) => ({
-    text: `${offer.price} gold`,
-    disabled: offer.price > (sheet.gold ?? 0),
-    run: () => town.call('buy', offer).then(() => notify(`${itemName(offer.item)} ordered`), notify),
-  }));
 }
 
 /** Returns a function that shows the seconds until the next daily reward. */

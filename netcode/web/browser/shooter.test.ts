@@ -179,6 +179,23 @@ test('a player who is alone in the queue gets a bot, predicts a grenade, and ret
   assert.deepEqual([...player.errors, ...again.errors], []);
 });
 
+test("an operator follows a player by the console's link, and both see a message", async () => {
+  const player = start('play_now');
+  const match = await until('a match', () => player.report!.match, 120_000);
+  const post = async (route: string, body: object): Promise<any> => {
+    const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+    return (await fetch(`${cluster.admin}/v1/${route}`, request)).json();
+  };
+  const { roster } = await admin(`matches/${match}`);
+  const link = await post(`matches/${match}/watch`, { viewpoint: { player: roster.find((p: any) => !p.bot).id } });
+  const operator = new Shooter([...command, link.page_url, 'none', '30']);
+  players.push(operator);
+  await until("the player's eyes", () => operator.report!.follows, 120_000);
+  await post('messages', { match, text: 'Back in five minutes' });
+  for (const p of [player, operator]) await until('the text', () => p.report!.announcement === 'Back in five minutes');
+  assert.deepEqual([...player.errors, ...operator.errors], []);
+});
+
 test('friends meet in a room, pick teams, play against bots, and return to the room', async (t) => {
   for (const p of players.splice(0)) p.child.kill('SIGKILL');
   t.after(() => t.diagnostic(JSON.stringify(players.map((p) => [p.report, p.errors.slice(0, 5)]))));

@@ -23,6 +23,8 @@ export interface Report {
   blue: string[];
   /** The menu's text. */
   notice: string;
+  /** The operator's message on screen. */
+  announcement: string;
   /** What the player reads after a report. */
   reported: string;
   /** The root node of the level on screen, and why that is not the match's level. */

@@ -86,7 +86,9 @@ func _watch_replay() -> void:
 	_replayed = seen
 
 
-func _on_message(_kind: int, data: PackedByteArray, _missed: int) -> void:
+func _on_message(kind: int, data: PackedByteArray, _missed: int) -> void:
+	if kind == OvertimeMatch.MessageKind.OPERATOR:
+		return
 	var message: Dictionary = JSON.parse_string(data.get_string_from_utf8())
 	_counts.shots += int(message.get("type") == "shot" and message.value.player == _game.player)
 	if message.get("type") == "hurt" and message.value.attacker == _game.player:
@@ -155,7 +157,9 @@ func _report() -> void:
 		corrections += list.count if list.list == "soldiers" else 0
 	var stage := _main.get_node("Stage")
 	var level: OvertimeLevel = stage.get_child(0) if stage.get_child_count() else null
+	var announcement: Label = _main.get_node("Announcement")
 	print(JSON.stringify(_counts.merged({
+		"announcement": announcement.text if announcement.visible else "",
 		"level": level.name if level else &"", "problem": stage.get(&"problem"),
 		"door": level.get_doors()[0].rotation_degrees.y if level and level.get_doors() else 0.0,
 		"match": _game.welcome.match_id if _game.welcome else "", "epoch": _game.welcome.epoch if _game.welcome else 0,

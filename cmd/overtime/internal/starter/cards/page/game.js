@@ -1,4 +1,4 @@
-import { connect, describeWait, openReplay, Server } from './overtime.js';
+import { connect, describeWait, openReplay, Server, showAnnouncements } from './overtime.js';
 
 const element = (id) => document.getElementById(id);
 
@@ -30,10 +30,13 @@ match.on('status', (s) => {
   element('reload').hidden = !s.updateAvailable; // a deploy has changed Def.Version
 });
 
-const RESULT = 1; // the kind of message that carries what the game passed to Finish; kind 0 comes from Send
+showAnnouncements(match); // from an operator
+
+const [SENT, RESULT] = [0, 1]; // the kinds of messages that carry what the game passed to Send, and to Finish
 match.on('message', (message) => {
   const text = new TextDecoder().decode(message.data);
-  element('told').textContent = message.kind === RESULT ? `${JSON.parse(text).name} has won.` : text;
+  if (message.kind === SENT) element('told').textContent = text;
+  if (message.kind === RESULT) element('told').textContent = `${JSON.parse(text).name} has won.`;
 });
 match.on('seek', () => (element('told').textContent = '')); // in a replay
 

@@ -1,4 +1,6 @@
-import { bind, connect, describeWait, hasServer, local, openReplay, preloadLocal, Server } from './overtime.js';
+import {
+  bind, connect, describeWait, hasServer, local, openReplay, preloadLocal, Server, showAnnouncements,
+} from './overtime.js';
 
 const ids = ['field', 'scores', 'status', 'result', 'nickname', 'again', 'reload', 'shuffle', 'invite', 'notice'];
 const [field, scores, status, result, nickname, again, reload, shuffle, invite, notice] =
@@ -100,7 +102,7 @@ function storedName(newName) {
 nickname.onchange = () => {
   history.replaceState(nickname.value, '');
   storedName(nickname.value);
-  if (match?.client.phase !== 'playing' || match.replay) return;
+  if (match?.client.phase !== 'playing' || match.replay || match.client.welcome.spectator) return;
   (solo ? solo.enter({ id: 'me', name: nickname.value }) : server.enter({ name: nickname.value }))
     .then((place) => place.nameRefused && notify(place.nameRefused), (error) => notify(error.message));
 };
@@ -114,6 +116,7 @@ function show(client) {
   for (const elements of [coins, players, rows]) for (const key of elements.keys()) remove(elements, key);
   result.textContent = '';
   match = bind(client);
+  showAnnouncements(client); // from an operator
   match.client.on('status', showStatus);
   match.client.on('seek', () => (result.textContent = '')); // in a replay
   match.onResult(showResult);
@@ -174,7 +177,7 @@ function remove(elements, key) {
 }
 
 function addPlayer({ number }) {
-  const isMe = number === match.player;
+  const isMe = number === (match.viewpoint.player || match.player); // an operator may follow a player
   const sprite = createSprite('player', 28);
   const row = scores.appendChild(document.createElement('li'));
   sprite.classList.toggle('me', isMe);

@@ -1,4 +1,6 @@
-import { bind, connect, describeWait, openReplay, type Place, type QueueStatus, Server } from 'overtime-client';
+import {
+  bind, connect, describeWait, openReplay, type Place, type QueueStatus, Server, showAnnouncements,
+} from 'overtime-client';
 import Phaser from 'phaser';
 import { type Game, version } from './game.gen'; // overtime dev rewrites it from game.go
 import { HEIGHT, Pitch, WIDTH } from './pitch';
@@ -30,6 +32,7 @@ const client = openReplay(server) ?? await server.enter({ onStatus }).then(play,
   throw error;
 });
 const match = bind<Game>(client);
+showAnnouncements(client); // from an operator
 
 match.client.on('status', (s) => showStatus(s.text || (s.next === 'play' ? '' : 'Connecting…'), s.phase === 'ended'));
 match.client.on('status', (s) => (element('reload').hidden = !s.updateAvailable)); // a deploy has changed Def.Version

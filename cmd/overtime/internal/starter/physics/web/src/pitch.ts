@@ -63,7 +63,8 @@ export class Pitch extends Phaser.Scene {
 
   private createPlayer(p: Player): Phaser.GameObjects.Arc {
     const disc = this.add.circle(0, 0, playerRadius * METRE, p.blue ? BLUE : RED);
-    return p.number === this.match.player ? disc.setStrokeStyle(7, WHITE) : disc;
+    const followed = this.match.viewpoint.player || this.match.player; // an operator may follow a player
+    return p.number === followed ? disc.setStrokeStyle(7, WHITE) : disc;
   }
 
   private createRing(at: { x: number; y: number }): Phaser.GameObjects.Arc {

@@ -13,6 +13,8 @@ var _queueing: OvertimeServer
 @onready var _game: OvertimeMatch = $Match
 @onready var _menu: Control = %Menu
 @onready var _notice: Label = %Notice
+@onready var _announcement: Label = $Announcement
+@onready var _announcement_timer: Timer = $Announcement/Timer
 @onready var _address: LineEdit = %Address
 @onready var _name: LineEdit = %Name
 @onready var _code: LineEdit = %Code
@@ -30,9 +32,10 @@ var _queueing: OvertimeServer
 func _ready() -> void:
 	_game.welcomed.connect(_on_welcomed)
 	_game.status_changed.connect(_on_status_changed)
+	_game.message_received.connect(_on_message_received)
 	Types.Calls.new(_game).result_received.connect(_offer_replay.unbind(1))
 	var args := OS.get_cmdline_user_args()
-	if args and ("/v1/" in args[0] or "#replay=" in args[0]):
+	if args and ("/v1/" in args[0] or "#replay=" in args[0] or "#watch=" in args[0]):
 		_link.text = " ".join(args)
 		watch_link()
 		return
@@ -88,7 +91,8 @@ func watch_replay() -> void:
 		_game.play_at(server.replay(link.url))
 
 
-## Opens a replay's link, or a backend's place for a spectator: its URL, a space, and its token.
+## Opens a replay's link, the console's link to a running match, or a backend's place for a spectator: its URL, a
+## space, and its token.
 func watch_link() -> void:
 	var words := _link.text.strip_edges().split(" ", false)
 	if _is_seated or words.is_empty():
@@ -96,6 +100,9 @@ func watch_link() -> void:
 	leave()
 	if words.size() > 1 and words[0].begins_with("ws"):
 		_game.play(words[0], words[1])
+	elif "#watch=" in words[0]:
+		var server := "ws" + words[0].get_slice("#", 0).trim_prefix("http").trim_suffix("/")
+		_game.play(server + "/v1/play", words[0].get_slice("#watch=", 1))
 	else:
 		var address := words[0].get_slice("#", 0) if "#" in words[0] else _address.text # the server has the page
 		_game.play_at(OvertimeServer.new(address).replay(words[0]))
@@ -166,6 +173,13 @@ func _on_welcomed(welcome: OvertimeWelcome) -> void:
 	if not _is_seated:
 		_is_seated = true
 		_show_menu(false)
+
+
+func _on_message_received(kind: OvertimeMatch.MessageKind, data: PackedByteArray, _missed: int) -> void:
+	if kind == OvertimeMatch.MessageKind.OPERATOR:
+		_announcement.text = data.get_string_from_utf8()
+		_announcement.show()
+		_announcement_timer.start()
 
 
 func _on_status_changed(status: OvertimeStatus) -> void:

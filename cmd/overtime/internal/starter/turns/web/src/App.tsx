@@ -1,6 +1,6 @@
-import { describeWait, openReplay, Server, type TypedMatch } from 'overtime-client';
+import { describeWait, openReplay, Server, showAnnouncements, type TypedMatch } from 'overtime-client';
 import { useMatch, useMessage } from 'overtime-client/react';
-import { memo, useState } from 'react';
+import { memo, useEffect, useState } from 'react';
 // overtime dev rewrites this file from game.go.
 import { type Game, type Player, type Reveal, type State, version } from './game.gen';
 
@@ -17,6 +17,7 @@ export function App() {
   const { match, place, state, player, status, result, rejoin } = useMatch<Game>(enter);
   const [notice, setNotice] = useState('');
   useMessage(match, 'notice', (n) => setNotice(n.text));
+  useEffect(() => match && showAnnouncements(match.client), [match]); // from an operator
 
   // A call fails with the error that the handler in game.go has returned.
   const attempt = (call: Promise<void>) => call.then(() => setNotice(''), (error: Error) => setNotice(error.message));
@@ -80,6 +81,7 @@ interface MovesProps {
 }
 
 function Moves({ match, state: { turn, bid, seconds }, attempt }: MovesProps) {
+  if (turn === 0 && match.client.welcome?.spectator) return <p>The game has not started.</p>;
   if (turn === 0) return <button onClick={() => attempt(match.call('start'))}>Start the game</button>;
   const myTurn = turn === match.player;
   return (

@@ -253,10 +253,8 @@ static func step(s: ShipsRow, _before: ShipsRow, c: OvertimeControls) -> void:
 	var ships: GDScript = fleet.get(&"ShipsRow")
 	var mistake := OvertimeStepVectors.check(_read(FOLDER + "fleet.json"), Callable(fleet, &"step"), ships)
 	_check(mistake == "", "generated types read and write every encoding of a structs game " + mistake)
-	var input: OvertimeControls = fleet.call(&"input", false, -1.0, PI / 2, true, 3)
+	var input := _named_input(fleet, {"slot": 3, "lock": true, "aim": PI / 2, "thrust": -1.0})
 	_check(input.axes == Vector4i(-32767, 16384, 3, 0) and input.buttons == 2, "generated input is encoded")
-	var named := _named_input(fleet, {"slot": 3, "lock": true, "aim": PI / 2, "thrust": -1.0})
-	_check(named._equals(input), "input by name is encoded as by position")
 	fleet = _compile(_read(FOLDER + "fleet.gd") + TreeTests.FLEET_STEP)
 	TreeTests.test_types(fleet, _read(FOLDER + "fleet.json"), _check)
 	const DRONE_STEP := """
@@ -269,7 +267,7 @@ static func check(json: String) -> String:
 	var drones := _compile(_read(FOLDER + "drones.gd") + DRONE_STEP)
 	mistake = drones.call(&"check", _read(FOLDER + "drones.json"))
 	_check(mistake == "", "an element reads and writes vectors and rotations " + mistake)
-	input = drones.call(&"input", Vector3.ZERO, Quaternion.IDENTITY, Vector2.UP)
+	input = _named_input(drones, {"drift": Vector3.ZERO, "look": Quaternion.IDENTITY, "goal": Vector2.UP})
 	_check(Array(input.extra) == [0, 0, 32767, 0, -32767], "vectors and rotations are input")
 	_check(_named_input(drones, {"goal": Vector2.UP})._equals(input), "a rotation that is not set is the identity")
 

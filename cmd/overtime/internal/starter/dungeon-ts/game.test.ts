@@ -212,9 +212,10 @@ test('a party can try the gate again', () => {
   assert.equal(w.cluster.matches.length, 2);
 });
 
-test('a member follows into the crypt of their party, until all have left it', () => {
+test('only a member follows into the crypt of their party, until all have left it', () => {
   const w = new World('ada', 'bob');
   const first = w.descend();
+  assert.throws(() => first.join({ id: 'eve' }), new Refused('this crypt belongs to another party'));
   first.edit((m) => (m.hero(bob)!.score = 70));
   w.flee('bob');
   w.town.call(w.cluster.where('bob', town).player, 'descend');

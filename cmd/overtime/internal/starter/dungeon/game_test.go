@@ -377,6 +377,17 @@ func TestAMemberFollowsIntoThePartysCrypt(t *testing.T) {
 	}
 }
 
+func TestACryptIsClosedToStrangers(t *testing.T) {
+	w := newParty(t, "ada", "bob")
+	sim, _ := w.descend()
+	w.send("bob", "flee", struct{}{})
+	for who, want := range map[*game.Player]bool{{ID: "eve"}: false, {ID: "bob"}: true, {Spectator: true}: true} {
+		if err := sim.Knock(game.Visitor{Player: *who}); (err == nil) != want {
+			t.Errorf("%+v: %v", who, err)
+		}
+	}
+}
+
 func TestMonstersAreTougherForAParty(t *testing.T) {
 	_, alone := newParty(t, "ada").descend()
 	_, together := newParty(t, "ada", "bob").descend()

@@ -1,5 +1,5 @@
 // The crypt is the dungeon. Each party gets a match, named after its code, in which each floor is a round.
-import { arrival, playerSave, rules, sees, type Setup, type Tick } from 'overtime/game';
+import { arrival, playerSave, refuse, rules, sees, type Setup, type Tick } from 'overtime/game';
 import { chatKeys, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
 import { Sheet } from '../hero/sheet.ts';
@@ -61,6 +61,12 @@ export const crypt = rules(Crypt, {
   def: { ...common, name: 'crypt', seats: partySize, pause: 1, overview: true }, // an operator sees the monsters
   named() {}, // onAuth in server.ts lets only the town use names
   start,
+  // Without a door, whoever has the id of a named match can join.
+  door(m, { id, spectator, transfer }) {
+    const wasHere = m.leavers.some((leaver) => leaver.playerID === id);
+    if (m.party === '' || spectator || transfer === Descend.name || wasHere) return;
+    return refuse('this crypt belongs to another party');
+  },
   join,
   renamed(m, _, p) {
     const h = m.hero(p.number);

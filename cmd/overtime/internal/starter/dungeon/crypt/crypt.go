@@ -47,10 +47,12 @@ func Game() game.Def {
 		Def: game.Def{
 			Name: "crypt", Version: hero.Version, Loads: hero.Loads(), Exact: true, Seats: hero.PartySize, Pause: 1,
 			Saves: true, SaveName: hero.SaveName, Renames: true,
-			Named:    func(string) ([]byte, error) { return nil, nil }, // admit in main.go keeps players out
-			Overview: true,                                             // so that an operator who watches sees the monsters
+			Named: func(string) ([]byte, error) { return nil, nil }, // admit in main.go lets only the town use names
+			// An operator who watches sees the monsters.
+			Overview: true,
 		},
 		Start:   (*Crypt).start,
+		Door:    (*Crypt).door,
 		Join:    (*Crypt).join,
 		Renamed: (*Crypt).renamed,
 		Leave:   (*Crypt).leave,
@@ -91,6 +93,15 @@ func (m *Crypt) start(s game.Setup) (err error) {
 		return errors.New("map " + name + ": no visible tile has the class stairs")
 	}
 	return err
+}
+
+// door keeps strangers out of a party's crypt. Without it, whoever has the id of a named match can join.
+func (m *Crypt) door(v game.Visitor) error {
+	wasHere := slices.ContainsFunc(m.leavers, func(l leaver) bool { return l.id == v.ID })
+	if m.Party == "" || v.Spectator || v.Transfer == hero.Descend.Name || wasHere {
+		return nil
+	}
+	return errors.New("this crypt belongs to another party")
 }
 
 func (m *Crypt) arrived(_ *structs.Tick, trip hero.Trip, a game.Arrival) {

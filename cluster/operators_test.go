@@ -95,6 +95,9 @@ func TestAModeratorWatchesThroughAnyNodeAndSeatsNobody(t *testing.T) {
 		if err != nil || !p.Spectator || p.Match != match || !strings.HasSuffix(a.Field(t, "page_url"), "/#watch="+signed) {
 			t.Errorf("%s has the token %+v, %v", a.Body, p, err)
 		}
+		if a = withKey(t, n, "moderator", "POST", path+"/watch", `{"prefer_overview":true}`); a.Status != 200 {
+			t.Errorf("a game without an overview cannot be watched: %s", a.Body)
+		}
 		for _, body := range []string{`{"id":"p1"}`, `{"spectator":false}`, `{"viewpoint":{"team":1,"player":"p1"}}`} {
 			nodetest.WantProblem(t, withKey(t, n, "moderator", "POST", path+"/watch", body), 400)
 		}

@@ -20,6 +20,8 @@ type watchIn struct {
 
 type watchSpec struct {
 	Viewpoint *Viewpoint `json:"viewpoint,omitempty" doc:"set exactly one of its fields; default: the public state"`
+
+	PreferOverview bool `json:"prefer_overview,omitempty" doc:"default to the overview, if the game has one"`
 }
 
 type watchLink struct {
@@ -31,13 +33,22 @@ type watchLink struct {
 // ownSpectator matches how a problem names the spectator, whose id the caller has not chosen.
 var ownSpectator = regexp.MustCompile(`player "operator-[^"]*": `)
 
-// watch is signTokens for one spectator, whose id the caller cannot choose. It calls that operation, because the
-// match's owner may be of a release that lacks this one.
 func (s *Server) watch(c *Call, in watchIn) (watchLink, error) {
+	if in.Body.PreferOverview && in.Body.Viewpoint == nil {
+		if link, err := s.signWatcher(c, in.ID, &Viewpoint{Overview: true}); err == nil {
+			return link, nil
+		} // any other cause than a game without an overview fails again
+	}
+	return s.signWatcher(c, in.ID, in.Body.Viewpoint)
+}
+
+// signWatcher is signTokens for one spectator, whose id the caller cannot choose. It calls that operation, because the
+// match's owner may be of a release that lacks watchMatch.
+func (s *Server) signWatcher(c *Call, match string, viewpoint *Viewpoint) (watchLink, error) {
 	id := "operator-" + strings.ToLower(rand.Text())
-	spectator := Player{ID: id, Name: "Operator", Spectator: true, Viewpoint: in.Body.Viewpoint}
+	spectator := Player{ID: id, Name: "Operator", Spectator: true, Viewpoint: viewpoint}
 	body, _ := json.Marshal(tokenSpec{[]Player{spectator}}) // it has only strings and numbers
-	r, err := http.NewRequestWithContext(c, http.MethodPost, "/v1/matches/"+url.PathEscape(in.ID)+"/tokens",
+	r, err := http.NewRequestWithContext(c, http.MethodPost, "/v1/matches/"+url.PathEscape(match)+"/tokens",
 		bytes.NewReader(body))
 	if err != nil {
 		return watchLink{}, err

@@ -637,6 +637,17 @@ describe('support in the console', { concurrency: true }, () => {
     assert.deepEqual(problems, []);
   });
 
+  test('a world is reset', async () => {
+    const id = await create('meadow');
+    const { page, problems, panel } = await desk(390);
+    await page.goto(`${page.url().split('#')[0]}#worlds/${id}`);
+    await panel.getByRole('button', { name: 'Reset' }).click();
+    await change(page, 'Reset the world', /was reset/, 'resetWorld', 'a new season');
+    const { worlds } = await ask<WorldList>('GET', 'worlds');
+    assert.deepEqual(worlds.filter((m) => m.name === 'meadow').map((m) => m.match_id === id), [false]);
+    assert.deepEqual(problems, []);
+  });
+
   test('a world is found beyond the end of the list, and long ids keep to their column', async () => {
     const id = await create('far away');
     const { match } = await ask<World>('GET', `worlds/${id}`);

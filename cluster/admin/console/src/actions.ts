@@ -127,6 +127,25 @@ export function erase(m: Match): void {
   });
 }
 
+/** Ends a world, and creates a new one with its name. */
+export function reset(m: Match): void {
+  ask({
+    title: `Reset ${called(m)}?`,
+    text:
+      'It ends, and a new, empty world takes its name. ' +
+      (m.players > 0 ? `That is immediate for ${count(m.players, 'player')}. ` : '') +
+      'Its history stays, so the command "worlds restore" can bring it back.',
+    verb: 'Reset the world',
+    needsReason: true,
+    run: async ({ order }) => {
+      await order('POST', `${worldPath(m.match_id)}/reset`);
+      for (const f of [feed.matches, feed.worlds, feed.ended]) f.hurry();
+      if (location.hash.endsWith(m.match_id)) location.hash = 'worlds';
+      return `The ${called(m)} was reset.`;
+    },
+  });
+}
+
 /** Puts a world back to an entry of its history, and calls done then. */
 export function restore(m: Match, e: HistoryEntry, done: () => void): void {
   ask({

@@ -1,6 +1,6 @@
 // Links that show a match in the game's own page or client.
 
-import { call, matchPath, type Participant, Refusal } from './api.js';
+import { call, matchPath, type Participant } from './api.js';
 import { el, labelled, link, text } from './dom.js';
 import { needs } from './rights.js';
 
@@ -18,14 +18,10 @@ export function watchLinks(title: string, page: string, fields: Record<string, s
 export function watcher(match: string): { el: HTMLElement; ask(p?: Participant): void } {
   const outcome = needs('watchMatch', el('div', 'review'));
   outcome.setAttribute('role', 'status');
-  const watch = (body: object) =>
-    call<{ url: string; token: string; page_url: string }>('POST', `${matchPath(match)}/watch`, body);
   const show = async (p?: Participant) => {
-    const viewpoint = p ? { player: p.id } : { overview: true };
-    const { url, token, page_url: page } = await watch({ viewpoint }).catch((err) => {
-      if (p || !(err instanceof Refusal) || err.kind !== 'invalid') throw err;
-      return watch({});
-    });
+    const body = p ? { viewpoint: { player: p.id } } : { prefer_overview: true };
+    const { url, token, page_url: page } =
+      await call<{ url: string; token: string; page_url: string }>('POST', `${matchPath(match)}/watch`, body);
     outcome.replaceChildren(
       ...watchLinks(p ? `Watch as ${p.name || p.id}` : 'Watch the match', page, { URL: url, Token: token }),
       el('small', '', 'You join as a spectator named Operator, whom the players can see in the roster.'));

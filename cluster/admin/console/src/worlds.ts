@@ -1,6 +1,6 @@
 // The worlds, those with problems first, and one in the panel with its history. Nothing here wakes a world.
 
-import { erase, restore } from './actions.js';
+import { erase, reset, restore } from './actions.js';
 import { call, type HistoryEntry, type Match, Refusal, type World, type WorldList, worldPath } from './api.js';
 import { sentence } from './ask.js';
 import { ago, button, byId, bytes, count, el, Facts, kind, link, type Row, Rows, text } from './dom.js';
@@ -131,6 +131,7 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
   const entries = new Rows<HistoryEntry>(el('ul'), (e) => String(e.entry),
     (e) => makeEntry(e, () => restore(world.value!.match, e, hurry)));
   const actions = el('p', 'actions', live,
+    needs('resetWorld', button('Reset', '', () => reset(world.value!.match))),
     needs('deleteWorld', button('Erase', 'danger', () => erase(world.value!.match))));
   const all = el('div', '', el('p', '', is), wrong, actions, facts.el, el('h3', '', 'History'), note, entries.el);
   all.hidden = true;

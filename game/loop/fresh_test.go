@@ -44,7 +44,7 @@ func TestFreshClientGetsNoEarlierMessages(t *testing.T) {
 			wait(2)
 			// The message about the return is never an earlier one.
 			if len(next.messages) != c.want+1 || int(next.seat.Message) != 1-c.want {
-				t.Errorf("after %s: messages %q follow number %d", c.name, next.messages, next.seat.Message)
+				t.Errorf("after %s: messages %v follow number %d", c.name, next.messages, next.seat.Message)
 			}
 		})
 	}

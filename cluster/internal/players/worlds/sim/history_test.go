@@ -216,3 +216,41 @@ func TestSimRestoreAmidTransfers(t *testing.T) {
 		})
 	})
 }
+
+// Whoever asks for a world while it is restored, as a client that reconnects does, waits for it.
+func TestSimRestoreIsNoOutage(t *testing.T) {
+	simtest.Everywhere(t, func(w *simtest.RealmWorld) {
+		id := w.Found("north", 7)
+		w.Stay("ga", "realm", "north")
+		export := w.Operate(http.StatusOK, "GET", "/v1/worlds/"+id+"/export", nil)
+		owner := w.Alive()[0]
+		for range 3 {
+			time.Sleep(2 * time.Second)
+			for _, n := range w.Alive() {
+				if n.Host.Get(id) != nil {
+					owner = n
+				}
+			}
+			stopped, answer := owner.Host.Get(id).Gone(), make(chan error, 1)
+			go func() {
+				<-stopped
+				time.Sleep(time.Millisecond)
+				_, err := cluster.Invoke(context.Background(), owner.Node, id, simtest.Audit, struct{}{})
+				answer <- err
+			}()
+			w.Operate(http.StatusOK, "POST", "/v1/worlds/import?replace=true", export)
+			if err := <-answer; err != nil {
+				w.Fail("a call during the restore: %v", err)
+			}
+		}
+		time.Sleep(15 * time.Second)
+		for _, n := range w.Alive() {
+			if problems := w.Problems(n); len(problems) > 0 {
+				w.Fail("after the restores: %v", problems)
+			}
+		}
+		if strings.Contains(w.Log.String(), "stopping this copy") {
+			w.Fail("a restore was logged as a takeover")
+		}
+	})
+}

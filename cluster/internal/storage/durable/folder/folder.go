@@ -74,7 +74,7 @@ type Store struct {
 	seats        map[string][]string  // sleeping matches by player
 	unknown      map[string]bool      // in a cluster: matches whose files are Unreadable even to their Status
 	ended        []string             // matches whose files wait for their results to be written
-	halting      map[string]int       // worlds that must not wake, by the number of rewrites that wait for them
+	halting      map[string]*halting  // worlds that must not wake yet
 	endedWorlds  map[string]time.Time // that have a history, and when they ended
 	worldsAsleep int
 	stopped      bool
@@ -91,7 +91,7 @@ func New(cfg Config) *Store {
 	s := &Store{
 		cfg: cfg, restored: make(chan struct{}), files: map[string]*keeper{}, pending: map[string]*unsettled{},
 		parked: map[string]uint32{}, unsaved: map[string][]byte{}, asleep: map[string]*sleeper{},
-		seats: map[string][]string{}, unknown: map[string]bool{}, halting: map[string]int{},
+		seats: map[string][]string{}, unknown: map[string]bool{}, halting: map[string]*halting{},
 		endedWorlds: map[string]time.Time{}, tails: map[string]*keeper{},
 		earlierTails: map[string]*matchfile.Description{},
 	}

@@ -38,15 +38,27 @@ func (s *Store) Rewrite(ctx context.Context, id string, change storage.Change) e
 	return nil
 }
 
+// halting is a world that rewrites wait for. Store.mu guards it.
+type halting struct {
+	rewrites int
+	over     chan struct{} // closed when the last of them has the world, or has given up
+}
+
 // halt puts a world to sleep if it runs, and returns its sleeper, which is busy.
 func (s *Store) halt(ctx context.Context, id string) (*sleeper, error) {
 	s.mu.Lock()
-	s.halting[id]++
+	h := s.halting[id]
+	if h == nil {
+		h = &halting{over: make(chan struct{})}
+		s.halting[id] = h
+	}
+	h.rewrites++
 	s.mu.Unlock()
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if s.halting[id]--; s.halting[id] == 0 {
+		if h.rewrites--; h.rewrites == 0 {
+			close(h.over)
 			delete(s.halting, id)
 		}
 	}()

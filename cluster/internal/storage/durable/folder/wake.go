@@ -63,8 +63,8 @@ func (s *Store) wake(ctx context.Context, match string, byTimer bool) error {
 		case z == nil:
 		case z.busy != nil:
 			busy = z.busy
-		case s.halting[match] > 0:
-			err = peers.Unavailable("the world is being restored to an earlier state")
+		case s.halting[match] != nil && !s.stopped:
+			busy = s.halting[match].over
 		case z.problem != nil:
 			err = routing.UnloadableError(z.problem.Error())
 		case failed != nil:

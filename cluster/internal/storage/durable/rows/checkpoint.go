@@ -38,6 +38,7 @@ type checkpointer struct {
 	match   atomic.Pointer[host.Match]     // nil until it runs
 	wanted  atomic.Bool                    // the next tick is to be written
 	earlier atomic.Pointer[matchfile.File] // see noteEarlier; nil once the history has it
+	asked   atomic.Pointer[time.Time]      // when a rewrite last asked for a checkpoint
 
 	chain chain // owned by the checkpointer's goroutine
 
@@ -206,8 +207,10 @@ func (k *checkpointer) writeNext(m *host.Match) bool {
 		m.SetSynced(x.tick)
 		m.Dispatch()
 	case err == nil:
-		k.store.cfg.Log.Warn("match has continued from its checkpoint on another node: stopping this copy",
-			"match", m.ID(), "epoch", m.Config().Epoch, "tick", x.tick)
+		if !k.expectsRewrite() { // which has its own line in the log
+			k.store.cfg.Log.Warn("match has continued from its checkpoint on another node: stopping this copy",
+				"match", m.ID(), "epoch", m.Config().Epoch, "tick", x.tick)
+		}
 		m.Leave(host.Fenced)
 		return true // what is held back stays so
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/storage"
@@ -79,8 +80,26 @@ func (s *Store) askForCheckpoint(ctx context.Context, id string) {
 // handleCheckpoint answers when a match has stored its next tick, or has left this node.
 func (s *Store) handleCheckpoint(ctx context.Context, _ string, id string) (out peers.Nothing, err error) {
 	if m := s.cfg.Host.Get(id); m != nil {
+		s.noteRewrite(m)
 		now, _ := m.Clock()
 		err = m.SyncThrough(ctx, max(now, m.Synced()+1))
 	}
 	return out, err
+}
+
+// noteRewrite tells the checkpointer of a match that a rewrite is about to take its row.
+func (s *Store) noteRewrite(m *host.Match) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for k := range s.running {
+		if k.match.Load() == m {
+			k.asked.Store(new(time.Now()))
+		}
+	}
+}
+
+// expectsRewrite reports whether a rewrite has just asked for a checkpoint, and so explains why a write is refused.
+func (k *checkpointer) expectsRewrite() bool {
+	asked := k.asked.Load()
+	return asked != nil && time.Since(*asked) < peers.CallTime
 }

@@ -622,6 +622,9 @@ describe('support in the console', { concurrency: true }, () => {
     await change(page, 'Restore the world', /To undo that, restore entry \d/, 'restoreWorld', 'vandalism');
     await until('the earlier state', async () => (await visits()) === 0);
     await entry.nth(1).waitFor();
+    const guest = await visit(id, 'guest', 'Guest');
+    await panel.getByText(', 1 online').waitFor({ timeout: 7000 }); // before the world itself is read again
+    guest.leave();
     await picture(page, 'history');
 
     await page.getByRole('link', { name: /^Matches/ }).click();

@@ -145,17 +145,21 @@ export function panel(id: string, into: HTMLElement): () => Promise<void> {
     if (world.trouble) throw world.trouble;
     const w = world.value!;
     const m = w.match;
-    const [word, color] = state(m);
+    // The lists are read more often, and the world just after a restore, when its players have not returned yet.
+    const listed = [feed.worlds.answered > world.answered && feed.worlds.value?.worlds,
+      exact.answered > world.answered && exact.value];
+    const now = listed.flatMap((some) => some || []).find((each) => each.match_id === id) ?? m;
+    const [word, color] = state(now);
     all.hidden = false;
     text(name, m.name || id);
     text(is, word);
     is.className = color;
     const why = m.failure ?? (w.problem ? `it cannot be loaded: ${w.problem}` : problem(m));
     text(wrong, why && sentence(why));
-    text(live, m.sleeping ? 'Wake it, and show its players' : 'Players and state');
+    text(live, now.sleeping ? 'Wake it, and show its players' : 'Players and state');
     facts.set('id', id);
     facts.set('game', m.game_version ? `${m.game}, version ${m.game_version}` : m.game);
-    facts.set('players', `${m.players} of ${m.seats}, ${m.online} online`);
+    facts.set('players', `${now.players} of ${now.seats}, ${now.online} online`);
     facts.set('stored', `${ago(w.stored)}, ${bytes(w.bytes)}`);
     const list = history.value?.entries ?? [];
     entries.show(list);

@@ -78,7 +78,8 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 		return &guarded{Match: m, begin: begin, round: rounds.Load(), older: s.Saved != 0, version: version,
 			world: def.Worlds && s.Name != "", standby: o.isSuccessor(name, s.Saved), hz: s.Hz,
 			kinds: kinds, reports: reports, fresh: true, look: o.Look, keep: o.keeper(name, version, s),
-			held: held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: reports.once}}, nil
+			language: def.Language,
+			held:     held{file: o.heldFile(name, s.Seed), replies: def.TypeInfo != "", say: reports.once}}, nil
 	}
 	return def
 }
@@ -109,6 +110,8 @@ type guarded struct {
 	look    string // where the author sees what led to a failure; "" if nowhere
 	keep    func(t *game.Tick, state []byte)
 	held    held
+
+	language language
 
 	viewsHang bool // Viewpoint, ViewRows or Postpone has not returned
 
@@ -302,8 +305,8 @@ func (g *guarded) Load(b []byte) error {
 	var field *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &field): // encoding/json has loaded all else
-		say("state",
-			fmt.Sprintf("%s changed from %s to %s and is reset to zero", field.Field, field.Value, field.Type))
+		say("state", fmt.Sprintf("%s changed from %s to %s and is reset to zero",
+			g.language.Path("." + field.Field)[1:], field.Value, field.Type))
 	case err != nil:
 		m, again := g.begin()
 		if again != nil {
@@ -313,7 +316,7 @@ func (g *guarded) Load(b []byte) error {
 		say("state", "the new code cannot load the previous state, so the round restarts: "+err.Error())
 		return nil
 	}
-	if d := difference(b, g.Match.Save(nil)); d != "" {
+	if d := difference(g.language, b, g.Match.Save(nil)); d != "" {
 		say("state", d)
 	}
 	return nil
@@ -332,7 +335,7 @@ func (g *guarded) load(b []byte) (err error) {
 const maxDifferences = 12
 
 // difference says which fields came and went between two states; "" where their fields have no names.
-func difference(before, after []byte) string {
+func difference(l language, before, after []byte) string {
 	before, _ = structs.JSON(before)
 	after, _ = structs.JSON(after)
 	var a, b any
@@ -345,18 +348,40 @@ func difference(before, after []byte) string {
 	var list []string
 	for p := range is {
 		if !was[p] {
-			list = append(list, p+" is new and starts at zero")
+			list = append(list, spell(l, p, is)+" is new and starts at zero")
 		}
 	}
 	for p := range was {
 		if !is[p] {
-			list = append(list, p+" was removed")
+			list = append(list, spell(l, p, is)+" was removed")
 		}
 	}
 	if slices.Sort(list); len(list) > maxDifferences {
 		list = append(list[:maxDifferences], fmt.Sprint("and ", len(list)-maxDifferences, " more"))
 	}
 	return strings.Join(list, "; ")
+}
+
+// language is Def.Language, whose package is internal to package game.
+type language interface {
+	Field(inGo string) string
+	Path(inGo string) string
+}
+
+// spell returns a path as its author writes it. present has those of the new state, which tell the key of a map from a
+// field that the game no longer declares.
+func spell(l language, path string, present map[string]bool) string {
+	steps := strings.Split(path, ".")
+	spelled := make([]string, len(steps))
+	for i, step := range steps {
+		if present[strings.TrimRight(strings.Join(steps[:i+1], "."), "[]")] {
+			spelled[i] = l.Path("." + step)[1:]
+		} else {
+			name := strings.TrimRight(step, "[]")
+			spelled[i] = l.Field(name) + step[len(name):]
+		}
+	}
+	return strings.Join(spelled, ".")
 }
 
 // paths collects the names of all fields of a JSON value.

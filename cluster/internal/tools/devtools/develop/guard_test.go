@@ -340,7 +340,8 @@ func TestAFailedMigrationSendsNoGrant(t *testing.T) {
 }
 
 func TestANewFieldOfManyElementsIsOneDifference(t *testing.T) {
-	got := difference([]byte(`{"Trees":[{"X":1}]}`), []byte(`{"Trees":{"-1":{"X":1,"Age":0},"7":{"X":1,"Age":0}}}`))
+	got := difference(game.Def{}.Language, []byte(`{"Trees":[{"X":1}]}`),
+		[]byte(`{"Trees":{"-1":{"X":1,"Age":0},"7":{"X":1,"Age":0}}}`))
 	if got != "Trees[].Age is new and starts at zero" {
 		t.Error(got)
 	}
@@ -357,4 +358,23 @@ func TestASlowRehearsalIsNoInfiniteLoop(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// lowerCase is a language that declares the fields Players, Purse and Luck.
+type lowerCase struct{}
+
+func (lowerCase) Field(inGo string) string { return strings.ToLower(inGo) }
+
+func (lowerCase) Path(inGo string) string {
+	return strings.NewReplacer(".Players", ".players", ".Purse", ".purse", ".Luck", ".luck").Replace(inGo)
+}
+
+func TestDifferencesAreSpelledAsTheAuthorDoes(t *testing.T) {
+	got := difference(lowerCase{}, []byte(`{"Players":[{"Purse":{"Ada":{"Gems":[{"Size":1}]}}}]}`),
+		[]byte(`{"Players":[{"Purse":{"Ada":{"Luck":0}}}]}`))
+	want := "players[].purse.Ada.gems was removed; players[].purse.Ada.gems[].size was removed; " +
+		"players[].purse.Ada.luck is new and starts at zero"
+	if got != want {
+		t.Error(got)
+	}
 }

@@ -77,6 +77,10 @@ func setUpClient(c *server.Call) error {
 	if isNew {
 		fmt.Fprintln(c.Stdout, "While it runs, open the folder in the editor and press Play.")
 	}
+	if done.World != "" {
+		fmt.Fprintf(c.Stdout, "The sample enters the world %q. If the game has none of that name, change it at the top "+
+			"of the sample's script.\n", done.World)
+	}
 	return nil
 }
 

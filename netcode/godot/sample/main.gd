@@ -9,6 +9,8 @@ const FIELD := preload("field.tscn")
 const Field := preload("field.gd")
 
 @export var server_url := "http://127.0.0.1:8080"
+## In a game with worlds, the name of the one to enter.
+@export var world_name := ""
 
 var _field: Field
 
@@ -17,6 +19,8 @@ var _field: Field
 @onready var _menu: Control = %Menu
 @onready var _playing: Control = %Playing
 @onready var _name: LineEdit = %Name
+@onready var _world: LineEdit = %World
+@onready var _rooms: Array[Control] = [%Create, %Code, %Join]
 @onready var _code: LineEdit = %Code
 @onready var _room: Label = %Room
 @onready var _notice: Label = %Notice
@@ -26,6 +30,10 @@ var _field: Field
 
 
 func _ready() -> void:
+	_world.text = world_name
+	_world.visible = world_name != ""
+	for control: Control in _rooms:
+		control.visible = world_name == "" # a game with worlds has no rooms
 	_game.status_changed.connect(_on_status_changed)
 	_calls.result_received.connect(_on_result_received)
 	_game.controls = func() -> OvertimeControls:
@@ -44,7 +52,10 @@ func _ready() -> void:
 
 
 func _on_play_pressed() -> void:
-	_play(await _server().enter(Mygame.GAME_NAME))
+	if world_name:
+		_play(await _server().enter_named(Mygame.GAME_NAME, _world.text))
+	else:
+		_play(await _server().enter(Mygame.GAME_NAME))
 
 
 func _on_create_pressed() -> void:

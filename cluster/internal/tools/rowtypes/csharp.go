@@ -43,6 +43,10 @@ func CSharp(def game.Def, set literals.Set) []byte {
 	s.line("    public const string GameName = %s;", quote(m.game))
 	s.line("\n    /// <summary>The Def.Version that these types were made from, for Server.ClientVersion.</summary>")
 	s.line("    public const uint %s = %d;", m.versionName, m.version)
+	if m.worlds {
+		s.line("\n    /// <summary>Players enter the game's matches by name, with EnterOptions.MatchName.</summary>")
+		s.line("    public const bool HasWorlds = true;")
+	}
 	csharpRegistration(&s, m)
 	csharpSpatial(&s, m)
 	if len(m.input) > 0 {

@@ -37,6 +37,10 @@ func GDScript(def game.Def, set literals.Set) []byte {
 	s.line("## The game's name, for [method OvertimeMatch.enter].\nconst GAME_NAME := %s", quote(m.game))
 	s.line("## The Def.Version that these types were made from, for [member OvertimeServer.client_version].")
 	s.line("const GAME_VERSION := %d", m.version)
+	if m.worlds {
+		s.line("## Players enter the game's matches by name, with [method OvertimeMatch.enter_named].")
+		s.line("const HAS_WORLDS := true")
+	}
 	gdNames(&s, m.tree)
 	s.line("\n\nstatic func _static_init() -> void:")
 	s.line("\tOvertimeTypes._register(GAME_NAME, GAME_VERSION, %s, {%s})", quote(m.inputNames),

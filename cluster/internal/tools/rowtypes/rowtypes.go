@@ -84,6 +84,7 @@ type model struct {
 
 	rows       []rowType
 	version    uint32
+	worlds     bool
 	input      []control
 	inputNames string // as in the name of the field $input
 	calls      *calls
@@ -143,6 +144,7 @@ func newModel(def game.Def, set literals.Set, reserved string) model {
 	for _, name := range []string{"Calls", "GameName", "Input", "Overtime", "System", "FromJson", "ToJson"} {
 		taken[name] = true
 	}
+	m.worlds, taken["HasWorlds"] = def.Worlds, def.Worlds
 	m.calls = newCalls(def, taken)
 	if m.calls.match != nil {
 		maps.Copy(taken, reserve(reserved))

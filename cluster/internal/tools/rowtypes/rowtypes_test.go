@@ -244,3 +244,17 @@ func TestTimeIsAPlainNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestTypesSayThatAGameHasWorlds(t *testing.T) {
+	for _, worlds := range []bool{false, true} {
+		def := game.Def{Name: "realm", Worlds: worlds}
+		for declaration, types := range map[string][]byte{
+			"\nconst HAS_WORLDS := true\n":                GDScript(def, plain),
+			"\n    public const bool HasWorlds = true;\n": CSharp(def, plain),
+		} {
+			if strings.Contains(string(types), declaration) != worlds {
+				t.Errorf("worlds %v:\n%s", worlds, types)
+			}
+		}
+	}
+}

@@ -32,6 +32,8 @@ type Engine struct {
 	sampleTo     string
 	starterTypes string // file in sampleFrom with the types of the starter game
 	typesDir     string
+	hasWorlds    string                                // the declaration in the types of a game with worlds
+	worldName    string                                // what precedes the name of the world in the samples, where it is empty
 	newProject   func(p *Project, files fileSet) error // adds the files that make a folder a project
 }
 
@@ -41,12 +43,14 @@ var (
 		Name: "godot", Lang: "gdscript", marker: "project.godot", source: "netcode/godot", embedded: godot.Files,
 		clientParts: []string{"."}, clientFrom: "addons/overtime", clientTo: "addons/overtime",
 		sampleFrom: "sample", sampleTo: "sample", starterTypes: "mygame.gd", typesDir: ".", newProject: newGodotProject,
+		hasWorlds: "\nconst HAS_WORLDS := true", worldName: "var world_name := ",
 	}
 	Unity = &Engine{
 		Name: "unity", Lang: "csharp", marker: "ProjectSettings", source: "netcode/unity", embedded: unity.Files,
 		clientParts: []string{"Runtime", "Runtime.meta", "Samples~", "package.json", "package.json.meta"},
 		clientFrom:  ".", clientTo: "Packages/com.overtime-server.client",
 		sampleFrom: "Samples~/Starter", sampleTo: "Assets/Sample", starterTypes: "Mygame.cs", typesDir: "Assets",
+		hasWorlds: "\n    public const bool HasWorlds = true;", worldName: "string worldName = ",
 		newProject: newUnityProject,
 	}
 	// dotNet is any other C# project. It gets its client from NuGet, and has no sample.
@@ -99,6 +103,7 @@ type Project struct {
 type Installed struct {
 	Game, Types    string
 	Client, Sample string // "" if there is none
+	World          string // the name of the world that the sample enters; "" if the game has none
 }
 
 // fileSet has the contents of files by their paths.
@@ -129,7 +134,7 @@ func (p *Project) Install() (done Installed, err error) {
 		added[done.Types] = p.Types
 	}
 	if isNew || p.Sample {
-		done.Sample = p.sampleTo
+		done.Sample, done.World = p.sampleTo, p.world()
 		err = p.addSample(added, done.Types)
 	}
 	if isNew && err == nil {

@@ -139,3 +139,19 @@ func TestList(t *testing.T) {
 		t.Errorf("listed %q in\n%s", Listed(root), text)
 	}
 }
+
+func TestSamplesEnterAWorld(t *testing.T) {
+	for e, script := range map[*Engine]string{Godot: "main.gd", Unity: "StarterGame.cs"} {
+		for _, lacking := range []string{"nothing at all", "Coins", "StateRoot"} { // one for each sample
+			for declaration, want := range map[string]string{"": "", e.hasWorlds: "main"} {
+				p := starter(t, e)
+				p.Types = []byte(strings.ReplaceAll(string(p.Types), lacking, "Other") + declaration)
+				done := install(t, p)
+				text := read(t, p.Dir, done.Sample, script)
+				if done.World != want || !strings.Contains(text, e.worldName+`"`+want+`"`) {
+					t.Errorf("%s, without %s: the world is %q, not %q:\n%s", e.Name, lacking, done.World, want, text)
+				}
+			}
+		}
+	}
+}

@@ -46,6 +46,14 @@ func (p *Project) rename(text []byte) []byte {
 
 func (p *Project) fileName(name string) string { return string(p.rename([]byte(name))) }
 
+// world returns the name of the world that a sample enters, or "" for a game without worlds.
+func (p *Project) world() string {
+	if bytes.Contains(p.Types, []byte(p.hasWorlds)) {
+		return "main"
+	}
+	return ""
+}
+
 // addSample adds the starter game's sample if the game has all that it uses, and otherwise one that fits any game.
 func (p *Project) addSample(files fileSet, typesFile string) error {
 	sample, starterTypes := fileSet{}, path.Join(p.sampleTo, p.starterTypes)
@@ -70,6 +78,7 @@ func (p *Project) addSample(files fileSet, typesFile string) error {
 		}
 		if utf8.Valid(content) {
 			content = p.rename(bytes.ReplaceAll(content, []byte(starterTypes), []byte(typesFile)))
+			content = bytes.ReplaceAll(content, []byte(p.worldName+`""`), []byte(p.worldName+strconv.Quote(p.world())))
 		}
 		files[name] = content
 	}

@@ -15,6 +15,7 @@ using UnityEngine.InputSystem;
 public sealed class StarterGame : MonoBehaviour
 {
     [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
+    [SerializeField] private string worldName = ""; // in a game with worlds, the one to enter
 
     private Server server = null!;
     private GameObject? session; // has the match and the field; null in the menu
@@ -22,6 +23,7 @@ public sealed class StarterGame : MonoBehaviour
     private Mygame.Calls calls = null!;
     private System.Action? cancel; // ends the last call for a place
     private bool isInLine; // while the servers are full
+    private bool hasWorlds; // then there are no rooms
     private string playerName = "Unity", code = "", room = "", notice = "", result = "";
 
     private static Controls Steer()
@@ -40,6 +42,7 @@ public sealed class StarterGame : MonoBehaviour
     private void Start()
     {
         Application.runInBackground = true;
+        hasWorlds = worldName != "";
         server = new Server(serverUrl, new UnityHttp()).UseProfile(Application.persistentDataPath, perInstance: true);
     }
 
@@ -64,7 +67,9 @@ public sealed class StarterGame : MonoBehaviour
     private void DrawMenu()
     {
         server.PlayerName = playerName = GUILayout.TextField(playerName);
+        if (hasWorlds) worldName = GUILayout.TextField(worldName);
         if (GUILayout.Button("Play")) PlayAny();
+        if (hasWorlds) return;
         if (GUILayout.Button("Create a room"))
             Play(server.CreateRoomAsync(new RoomOptions { OnStatus = ShowWait }, NewToken()));
         code = GUILayout.TextField(code);
@@ -100,8 +105,11 @@ public sealed class StarterGame : MonoBehaviour
 
     private void ShowWait(QueueStatus status) => (notice, isInLine) = (status.Summary, true);
 
-    private void PlayAny() =>
-        Play(server.EnterWithAsync(new EnterOptions { Game = Mygame.GameName, OnStatus = ShowWait }, NewToken()));
+    private void PlayAny()
+    {
+        var options = new EnterOptions { Game = Mygame.GameName, MatchName = worldName, OnStatus = ShowWait };
+        Play(server.EnterWithAsync(options, NewToken()));
+    }
 
     private async void Play(Task<Place> request)
     {

@@ -4,6 +4,9 @@ extends Node
 
 const MAX_ROWS := 8 # of each kind
 
+## In a game with worlds, the name of the one to enter.
+@export var world_name := ""
+
 var _game := OvertimeMatch.new()
 var _label := Label.new()
 
@@ -13,7 +16,11 @@ func _ready() -> void:
 	add_child(_label)
 	_game.status_changed.connect(func(status: OvertimeStatus) -> void: print(status))
 	var args := OS.get_cmdline_user_args()
-	_game.enter(args[0] if args else "http://127.0.0.1:8080", Mygame.GAME_NAME)
+	var url := args[0] if args else "http://127.0.0.1:8080"
+	if world_name:
+		_game.enter_named(url, Mygame.GAME_NAME, world_name)
+	else:
+		_game.enter(url, Mygame.GAME_NAME)
 
 
 func _process(_delta: float) -> void:

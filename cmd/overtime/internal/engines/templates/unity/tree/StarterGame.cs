@@ -6,6 +6,7 @@ using UnityEngine;
 public sealed class StarterGame : MonoBehaviour
 {
     [SerializeField] private string serverUrl = "http://127.0.0.1:8080";
+    [SerializeField] private string worldName = ""; // in a game with worlds, the one to enter
 
     private string text = "";
 
@@ -14,6 +15,7 @@ public sealed class StarterGame : MonoBehaviour
         Application.runInBackground = true;
         var server = new Server(serverUrl, new UnityHttp());
         var options = new EnterOptions { Game = Mygame.GameName, OnStatus = wait => text = wait.Summary };
+        options.MatchName = worldName;
         Match match = gameObject.Connect(await server.EnterWithAsync(options));
         match.StatusChanged += status => Debug.Log(status);
         match.MessageReceived += message => Debug.Log($"{message.Kind}: {message.Text}");

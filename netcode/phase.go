@@ -9,10 +9,17 @@ import (
 // phases is the number of points in a tick interval at which ticks may start.
 const phases = 32
 
+const (
+	stagedPerCore = 4                // matches for each core from which on a batch gains by stages
+	maxStageDelay = time.Millisecond // by which they may delay its frames on average
+	maxBatchCores = 4                // more do not help a batch, since one goroutine reads each link
+)
+
 // placement is a match as the planner sees it.
 type placement struct {
-	phase int           // 0 to phases-1
-	cost  time.Duration // CPU time per tick
+	phase  int           // 0 to phases-1
+	cost   time.Duration // CPU time per tick
+	writes time.Duration // of that, for writing to sockets
 }
 
 // phasePlan assigns the matches of one tick rate to phases. The matches of a phase form a batch: they share one wake-up
@@ -21,22 +28,32 @@ type phasePlan struct {
 	budget time.Duration // work with which a batch is filled
 	first  int           // phase of the first batch
 	work   [phases]time.Duration
+	writes [phases]time.Duration // of that work
 	count  [phases]int
 }
 
 // batchBudget returns the work with which a batch is filled. A match waits for half of it on average, and for nearly
-// all of it if it has a standby. More than four cores do not help, since one goroutine reads each link.
+// all of it if it has a standby.
 func batchBudget(hz, cores int) time.Duration {
-	return min(time.Second/time.Duration(16*hz), 4*time.Millisecond) * time.Duration(min(cores, 4))
+	return min(time.Second/time.Duration(16*hz), 4*time.Millisecond) * time.Duration(min(cores, maxBatchCores))
+}
+
+// staged reports whether a batch should tick in stages. Its writes then follow all its other work, where on average
+// they would follow half of it.
+func (p *phasePlan) staged(phase, cores int) bool {
+	delay := (p.work[phase] - p.writes[phase]) / time.Duration(2*min(cores, maxBatchCores))
+	return p.count[phase] >= stagedPerCore*cores && delay <= maxStageDelay
 }
 
 func (p *phasePlan) add(m placement) {
 	p.work[m.phase] += m.cost
+	p.writes[m.phase] += m.writes
 	p.count[m.phase]++
 }
 
 func (p *phasePlan) remove(m placement) {
 	p.work[m.phase] -= m.cost
+	p.writes[m.phase] -= m.writes
 	p.count[m.phase]--
 }
 

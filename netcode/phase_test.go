@@ -31,13 +31,13 @@ func usedPhases(p *phasePlan) (used []int) {
 func TestPlaceFillsBatches(t *testing.T) {
 	p := planOf(nil)
 	for range 80 {
-		p.add(placement{p.place(testBudget / 20), testBudget / 20})
+		p.add(placement{phase: p.place(testBudget / 20), cost: testBudget / 20})
 	}
 	if got, want := usedPhases(p), []int{5, 13, 21, 29}; !slices.Equal(got, want) {
 		t.Errorf("phases %v, want %v", got, want)
 	}
 	for range 2*phases - 4 {
-		p.add(placement{p.place(testBudget), testBudget})
+		p.add(placement{phase: p.place(testBudget), cost: testBudget})
 	}
 	if slices.Min(p.work[:]) != slices.Max(p.work[:]) {
 		t.Errorf("a full node's work is uneven: %v", p.work)
@@ -45,9 +45,9 @@ func TestPlaceFillsBatches(t *testing.T) {
 }
 
 func TestRebalanceMovesSlowMatchOut(t *testing.T) {
-	matches := []*placement{{3, 10 * time.Millisecond}}
+	matches := []*placement{{phase: 3, cost: 10 * time.Millisecond}}
 	for range 20 {
-		matches = append(matches, &placement{3, testBudget / 20})
+		matches = append(matches, &placement{phase: 3, cost: testBudget / 20})
 	}
 	p := planOf(matches)
 	if p.rebalance(matches); p.count[3] != 20 || matches[0].phase != 3+phases/2 {
@@ -59,7 +59,7 @@ func TestRebalanceMovesSlowMatchOut(t *testing.T) {
 func TestRebalanceMergesScatteredMatches(t *testing.T) {
 	var matches []*placement
 	for i := range 2 * phases {
-		matches = append(matches, &placement{i % phases, testBudget / 32})
+		matches = append(matches, &placement{phase: i % phases, cost: testBudget / 32})
 	}
 	for range 3 {
 		planOf(matches).rebalance(matches)
@@ -75,7 +75,7 @@ func TestRebalanceSettles(t *testing.T) {
 		most := rapid.SampledFrom([]int{50, 500, 9000}).Draw(t, "highest cost, us")
 		matches := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *placement {
 			cost := time.Duration(rapid.IntRange(0, most).Draw(t, "us")) * time.Microsecond
-			return &placement{rapid.IntRange(0, phases-1).Draw(t, "phase"), cost}
+			return &placement{phase: rapid.IntRange(0, phases-1).Draw(t, "phase"), cost: cost}
 		}), 0, 300).Draw(t, "matches")
 		for round := 0; ; round++ {
 			before, p := *planOf(matches), planOf(matches)
@@ -108,6 +108,33 @@ func TestTimingIgnoresStalls(t *testing.T) {
 	} {
 		if x.measure(c.sample, start.Add(c.after)); x.cost != c.want {
 			t.Errorf("sample %d: cost %v, want %v", i, x.cost, c.want)
+		}
+	}
+}
+
+func TestStagedBatches(t *testing.T) {
+	duel := placement{cost: 70 * time.Microsecond, writes: 20 * time.Microsecond}
+	slow := placement{cost: 3 * time.Millisecond, writes: 20 * time.Microsecond}
+	for name, c := range map[string]struct {
+		duels, slow, cores int
+		want               bool
+	}{
+		"full":                  {29, 0, 1, true},
+		"full on four cores":    {116, 0, 4, true},
+		"a lone match":          {1, 0, 1, false},
+		"a core for each match": {29, 0, 32, false},
+		"frames would be late":  {50, 0, 1, false},
+		"beside a slow match":   {10, 1, 1, false},
+	} {
+		p := &phasePlan{}
+		for range c.duels {
+			p.add(duel)
+		}
+		for range c.slow {
+			p.add(slow)
+		}
+		if got := p.staged(0, c.cores); got != c.want {
+			t.Errorf("%s: staged is %v", name, got)
 		}
 	}
 }

@@ -9,7 +9,8 @@ import (
 // Link is a player's connection as the edge knows it; the loop compares links and hands them back, nothing more.
 type Link any
 
-// Sink receives what a match produces. All methods are called by the match's goroutine and must not block.
+// Sink receives what a match produces. All methods are called by the match's goroutine and must not block. Frame and
+// Gather may call Match.EndStage.
 type Sink interface {
 	// Joined says that a link now carries a player. Frames for it begin with the next call of Frame.
 	Joined(l Link, s Seat)

@@ -12,6 +12,8 @@ var (
 	mSleeping    = gauge("matches_sleeping", "Sleeping matches.")
 	mUnprotected = gauge("matches_unprotected",
 		"Running matches that would not survive the loss of their node, by reason.", "reason")
+	mDifferencesUsed = gauge("differences_budget_used",
+		"Share of the node's budget for state differences on its disk and within its zone that is in use.")
 
 	mEntriesRefused = counter("entries_refused_total", "Attempts of players to enter a match that failed, by reason.",
 		"reason")
@@ -98,6 +100,7 @@ func (p putter) cluster(k *vocab.Counters) {
 	p.value(mReady, ready)
 	p.value(mCrowded, float64(k.Crowded))
 	p.value(mSleeping, float64(k.Sleeping))
+	p.value(mDifferencesUsed, k.DifferencesUsed)
 	labelled(p, mUnprotected, k.Unprotected)
 	if _, ok := k.Unprotected["no standby"]; !ok { // so that a healthy node has a series
 		p.value(mUnprotected, 0, "no standby")

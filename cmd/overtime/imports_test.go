@@ -470,7 +470,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/disk", "cluster/internal/nodes/peers", "cluster/internal/nodes/member", "game/journal",
 	}},
 	"cluster": {own: []string{vocab, "cluster/internal/players/queuefile",
-		"cluster/internal/matches/marks",
+		"cluster/internal/matches/marks", "cluster/internal/matches/replaycost",
 		"cluster/internal/operators/roster", "cluster/internal/operators/trail",
 		"cluster/internal/nodes/upgrade", "cluster/internal/players/diagnose", "cluster/internal/players/reports", "cluster/internal/storage/rehearsal",
 		"cluster/internal/base/memory", "cluster/internal/matches/replays",

@@ -43,6 +43,8 @@ type Counters struct {
 	Certificates map[string]Certificate // by listener: players, admin
 	CapacityUsed float64                // 1: the node takes no more matches
 
+	DifferencesUsed float64 // share of the budget for state differences on the disk and within the zone
+
 	Services map[string]ServiceCounters // by name
 
 	Checkpoints map[string]uint64 // writes to the store, by outcome; nil: the node writes none

@@ -173,6 +173,7 @@ func (g *group) show() {
 	if r == nil || g.running == nil {
 		return
 	}
+	g.noteReach(r.Standby)
 	p := host.Protection{
 		Standby: r.Standby, Witness: r.Witness, Epoch: r.Epoch, Protected: r.Protected, Reason: needText(r.Need),
 		Mode: g.mode,

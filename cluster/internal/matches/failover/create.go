@@ -14,6 +14,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
@@ -245,6 +246,7 @@ func (f *Failover) launch(match string, since uint32, config host.Origin, start 
 
 // own starts the match with this group as its replica. from is nil unless it goes on exactly as on another node.
 func (g *group) own(from *replica.Handover, start starter) error {
+	g.ticksReach.Store(uint32(replaycost.Undecided))
 	out := &journalSink{group: g, ready: make(chan struct{}), first: g.firstStoring(from != nil)}
 	ready := sync.OnceFunc(func() { out.begin(g.source) })
 	defer ready()

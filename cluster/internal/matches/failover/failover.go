@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/marks"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
@@ -33,6 +34,8 @@ type Config struct {
 	Memory    *memory.Budget // may be nil
 	Marks     *marks.Store   // nil without a data folder
 	Log       *slog.Logger
+
+	Allowance *replaycost.Allowance // may be nil; see replaycost.NewMeter
 
 	AwaitFormat func(context.Context) error // until Scheduler.Format is the cluster's; may be nil
 
@@ -94,6 +97,9 @@ func New(cfg Config) *Failover {
 	f.router.UseLocal(f)
 	return f
 }
+
+// Allowance returns Config.Allowance, which the matches on the node's disk share.
+func (f *Failover) Allowance() *replaycost.Allowance { return f.cfg.Allowance }
 
 // Methods are what other nodes may call.
 func (f *Failover) Methods() []peers.Handler {

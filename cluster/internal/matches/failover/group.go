@@ -31,6 +31,7 @@ type group struct {
 	copied     atomic.Bool                  // there is a copy of the match here
 	since      atomic.Uint32                // of the guard's list
 	members    atomic.Pointer[guard.List]   // that list; nil while this node has no part in the match
+	ticksReach atomic.Uint32                // owner: the replaycost.Reach of its ticks
 	nextCheck  atomic.Int64                 // see checkInBackground
 	idle       atomic.Bool                  // it will never own the match again
 	orphaned   atomic.Bool                  // see guard.Orphaned

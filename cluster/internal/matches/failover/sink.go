@@ -57,17 +57,20 @@ func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
 		r.settled, r.meter = true, nil
 		return
 	}
-	if r.meter == nil {
-		r.meter = replaycost.NewMeter(r.def, c, mode == replica.Switched)
-	}
 	g := r.group
-	switch r.meter.Tick(c, rec) {
-	case replaycost.ToDifferences:
+	if r.meter == nil {
+		r.meter = replaycost.NewMeter(r.def, c, g.f.cfg.Allowance, changeTo(mode))
+	}
+	if mode == replica.Nearby {
+		r.meter.Spend(r.source.TakeDiffBytes())
+	}
+	switch change := r.meter.Tick(c, rec, replaycost.Reach(g.ticksReach.Load())); change {
+	case replaycost.ToDifferences, replaycost.ToNearby:
 		if g.f.host.FailedChecks()[r.def.Name] != nil {
 			r.settled, r.meter = true, nil
 			return
 		}
-		r.source.UseDifferences()
+		r.source.UseDifferences(ModeAfter(change))
 		g.inbox.put(event{kind: eventModeChanged})
 	case replaycost.ToReplay:
 		r.source.UseRecords()
@@ -77,6 +80,25 @@ func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
 		g.inbox.put(event{kind: eventCheckFailed, err: r.meter.Err()})
 		r.settled, r.meter = true, nil
 	}
+}
+
+// ModeAfter returns the mode of a match that has switched to differences by a change.
+func ModeAfter(change replaycost.Change) replica.Mode {
+	if change == replaycost.ToNearby {
+		return replica.Nearby
+	}
+	return replica.Switched
+}
+
+// changeTo is the inverse of ModeAfter.
+func changeTo(mode replica.Mode) replaycost.Change {
+	switch mode {
+	case replica.Switched:
+		return replaycost.ToDifferences
+	case replica.Nearby:
+		return replaycost.ToNearby
+	}
+	return replaycost.None
 }
 
 // Checkpoint implements loop.Replica.
@@ -99,6 +121,18 @@ func (r *journalSink) CheckpointState(tick uint32, state *loop.State) {
 func (r *journalSink) begin(s *replica.Source) {
 	r.source = s
 	close(r.ready)
+}
+
+// noteReach tells the meter where the ticks of a match that this node owns go.
+func (g *group) noteReach(standby string) {
+	reach := replaycost.Undecided
+	switch same, known := g.f.scheduler.SharesZone(standby); {
+	case known && !same:
+		reach = replaycost.Far
+	case known, standby == "" && g.storing.on:
+		reach = replaycost.Near
+	}
+	g.ticksReach.Store(uint32(reach))
 }
 
 // noteMode tells the receivers and the API how the match is replicated by now.

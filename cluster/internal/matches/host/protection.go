@@ -33,10 +33,10 @@ func (p Protection) AfterCheck(failure error) Protection {
 // replication returns vocab.Match.Replication, and its reason.
 func (p Protection) replication() (how, why string) {
 	switch p.Mode {
-	case replica.Switched:
+	case replica.Switched, replica.Nearby:
 		return "differences", "the game logic is expensive"
 	case replica.Returned:
-		return "reexecution", "the state has outgrown differences"
+		return "reexecution", "the match has outgrown differences"
 	case replica.Forced:
 		return "differences", "the match cannot be re-executed"
 	}

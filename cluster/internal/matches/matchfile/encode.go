@@ -87,6 +87,7 @@ type Encoder struct {
 	tick   uint32 // of base
 	size   int    // bytes of the block that holds base
 	since  int    // bytes of records after it
+	diffs  int    // in the file
 }
 
 // Seconds between two diffs. Within these bounds, diffs take no more room than the records between them.
@@ -95,9 +96,21 @@ const (
 	maxDiffAge = 10
 )
 
+// Reading a diff copies the whole state, however small the diff is. A file is slow to read beyond both of these.
+const (
+	maxCopiedBytes = 1 << 30
+	maxDiffs       = 1024
+)
+
+// SlowToRead reports whether the file should be started again, so that it does not prolong a restart.
+func (e *Encoder) SlowToRead() bool {
+	return e.diffs > maxDiffs && int64(e.diffs)*int64(len(e.base)) > maxCopiedBytes
+}
+
 // AppendStart appends the start of a file with a state.
 func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick uint32, state []byte) []byte {
 	e.hz, e.base, e.tick, e.size, e.since = uint32(h.Hz), append(e.base[:0], state...), tick, len(state), 0
+	e.diffs = 0
 	return AppendState(b, d, h, tick, state)
 }
 
@@ -125,6 +138,7 @@ func (e *Encoder) AppendDiff(b []byte, tick uint32, state []byte) []byte {
 		return e.differ.Append(binary.LittleEndian.AppendUint32(b, tick), e.base, state)
 	})
 	e.base, e.tick, e.size, e.since = append(e.base[:0], state...), tick, len(b)-start, 0
+	e.diffs++
 	return b
 }
 

@@ -113,6 +113,24 @@ func stored(t *testing.T, name string, fresh []byte) []byte {
 	return file
 }
 
+func TestManyDiffsOfALargeStateAreSlowToRead(t *testing.T) {
+	for _, c := range []struct {
+		size, diffs int
+		want        bool
+	}{{1000, 100_000, false}, {16 << 20, 500, false}, {2 << 20, 2000, true}} {
+		state, e := make([]byte, c.size), Encoder{}
+		e.diffs = c.diffs
+		e.AppendDiff(nil, 1, state)
+		if e.SlowToRead() != c.want {
+			t.Errorf("%+v", c)
+		}
+		e.AppendStart(nil, &Description{}, &journal.Header{}, 1, state)
+		if e.SlowToRead() {
+			t.Errorf("%+v: a new file is slow", c)
+		}
+	}
+}
+
 // Every later release must read these files.
 func TestFormat1(t *testing.T) {
 	for name, as := range map[string]Status{

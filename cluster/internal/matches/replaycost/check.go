@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// A load that misses its limit is repeated at once, if it is so short that an interruption can explain that.
+	// A load that misses its limit is repeated at once, if an interruption can explain that: it is short, or has taken
+	// at most twice the limit.
 	loadAttempts = 3
 	shortLoad    = 20 * time.Millisecond
 
@@ -77,7 +78,7 @@ func (k *check) run(head journal.Header, record []byte, rows *game.Rows) {
 			return
 		}
 		v.load = min(v.load, time.Since(began))
-		if v.load <= k.loadLimit || v.load > shortLoad {
+		if v.load <= k.loadLimit || v.load > max(shortLoad, 2*k.loadLimit) {
 			break
 		}
 	}

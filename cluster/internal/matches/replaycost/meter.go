@@ -21,50 +21,85 @@ type Change uint8
 const (
 	None          Change = iota
 	ToDifferences        // a replay costs too much
-	ToReplay             // the state has outgrown differences, and has just passed a check
+	ToNearby             // likewise, and its rate or its load is allowed only within the zone; see Meter.Spend
+	ToReplay             // the match has outgrown differences, and has just passed a check
 	Failed               // a failover by differences would not continue the match as it is; see Meter.Err
+)
+
+// Reach says where the differences of a match go.
+type Reach uint32
+
+// The reaches.
+const (
+	Undecided Reach = iota // nowhere, for now: a match gets no higher limits, and loses none
+	Disk                   // to the disk of a single node, whose restart loads the match in any case
+	Near                   // to a node of this zone, or to the disk until there is a standby
+	Far                    // to another zone
 )
 
 // Meter drives the Rule of one match, and checks the match once it has switched. It belongs to the match's goroutine.
 type Meter struct {
 	def     game.Def
+	budget  *Allowance // nil: every reach counts as Far
 	rule    Rule
 	coming  int      // bytes by which players may enlarge the state
 	sampler *sampler // nil unless the step is Sample
 	check   *check   // in progress, or nil
 
+	load time.Duration // the shortest that a check has measured; 0 before the first
+
 	due time.Time // of the next check; zero until the match has switched
 	err error
+
+	// After the switch.
+	nearState int       // the limit on the state, unless the reach is Far
+	reported  time.Time // when budget was last told the rate; zero unless the change was ToNearby
+	spent     int       // bytes of differences since then
+	refused   bool      // there was no room for that rate
 }
 
-// NewMeter returns the Meter for a match that is about to step a core of def. switched says that an earlier owner has
-// switched it to differences.
-func NewMeter(def game.Def, c *loop.Core, switched bool) *Meter {
+// NewMeter returns the Meter for a match that is about to step a core of def. earlier is the change that an earlier
+// owner has made: None, ToDifferences or ToNearby. Without a budget, the limits between zones apply everywhere.
+func NewMeter(def game.Def, c *loop.Core, budget *Allowance, earlier Change) *Meter {
 	head := c.Header()
-	m := &Meter{def: def, rule: newRule(head.Hz, c.Usage().New, c.Scripted())}
+	m := &Meter{def: def, budget: budget, rule: newRule(head.Hz, c.Usage().New, c.Scripted())}
 	if head.LargeSaves { // a standby with differences hashes each of them in every tick
 		m.coming = head.Seats * game.MaxLargeSave
 	}
-	if switched {
-		m.beginChecks(c)
+	if earlier != None {
+		m.beginChecks(c, earlier)
 	}
 	return m
 }
 
 // beginChecks spreads the first checks of matches that switch or fail over together.
-func (m *Meter) beginChecks(c *loop.Core) {
+func (m *Meter) beginChecks(c *loop.Core, change Change) {
 	const steps = 256
 	early := checkEvery / 2 * time.Duration(c.Hash()%steps) / steps
 	m.due = time.Now().Add(checkEvery - early)
+	// A later owner has not measured the logic, but knows that differences of twice the state still cost less.
+	m.nearState = min(max(m.rule.nearState(), 2*c.Usage().State+m.coming), maxNearState)
+	if change == ToNearby {
+		m.reported = time.Now()
+	}
 }
 
+// Spend takes the bytes of differences that have been made. After ToNearby, the caller must report all of them.
+func (m *Meter) Spend(bytes int) { m.spent += bytes }
+
 // Tick is called after each tick, with its record. It does not block: the game's code runs on a goroutine of its own.
-func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
+func (m *Meter) Tick(c *loop.Core, rec *journal.Record, reach Reach) Change {
+	if m.budget == nil {
+		reach = Far
+	}
 	if m.due.IsZero() {
-		return m.measure(c, rec)
+		return m.measure(c, rec, reach)
+	}
+	if !m.reported.IsZero() && reach != Far {
+		m.report(c, reach)
 	}
 	if m.check == nil {
-		if c.Stepped() && m.outgrows(c.Usage().State) || !time.Now().Before(m.due) {
+		if c.Stepped() && m.outgrows(c.Usage().State, reach) || !time.Now().Before(m.due) {
 			m.check = newCheck(m.def, c, math.MaxInt64)
 		}
 		return None
@@ -73,7 +108,10 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
 	if !done {
 		return None
 	}
-	outgrown := m.check.stepped && m.outgrows(len(m.check.state))
+	if v.err == nil && (m.load == 0 || v.load < m.load) {
+		m.load = v.load
+	}
+	outgrown := m.check.stepped && m.outgrows(len(m.check.state), reach)
 	m.due, m.check = m.check.began.Add(checkEvery), nil
 	switch m.err = v.err; {
 	case m.err != nil:
@@ -87,10 +125,34 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record) Change {
 // Err says why Tick has returned Failed.
 func (m *Meter) Err() error { return m.err }
 
-func (m *Meter) outgrows(state int) bool { return state+m.coming > maxState }
+func (m *Meter) outgrows(state int, reach Reach) bool {
+	if reach == Far {
+		return state+m.coming > maxState || !m.reported.IsZero()
+	}
+	return state+m.coming > m.nearState || m.refused
+}
+
+// report tells the budget the match's usage, when that is due.
+func (m *Meter) report(c *loop.Core, reach Reach) {
+	passed := time.Since(m.reported)
+	if passed < reportEvery {
+		return
+	}
+	rate := int(float64(m.spent) / passed.Seconds())
+	m.refused = rate > 2*maxNearRate || !m.budget.renew(c.Header().Match, m.usage(rate, reach))
+	m.reported, m.spent = time.Now(), 0
+}
+
+func (m *Meter) usage(rate int, reach Reach) usage {
+	if reach == Disk {
+		return usage{rate: rate}
+	}
+	return usage{rate, m.load}
+}
 
 // measure is Tick for a match that is replayed.
-func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
+func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
+	m.rule.near = reach == Disk || reach == Near
 	used := c.Usage()
 	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
@@ -104,6 +166,7 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
 		}
 	case step == Load:
 		if v, done := m.check.tick(c, rec); done {
+			m.load = v.load
 			step, m.check = m.rule.Loaded(v.load, v.err == nil), nil
 		}
 	}
@@ -113,8 +176,16 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record) Change {
 	if step != Switch {
 		return None
 	}
-	m.beginChecks(c)
-	return ToDifferences
+	change := ToDifferences
+	if rate := m.rule.rate(); rate > maxRate || m.load > m.rule.quickLoad() {
+		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(rate, reach)) {
+			m.rule.refuse(loadPause * m.load)
+			return None
+		}
+		change = ToNearby
+	}
+	m.beginChecks(c, change)
+	return change
 }
 
 func seatsTaken(c *loop.Core) (taken int) {

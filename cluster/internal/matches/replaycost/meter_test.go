@@ -33,7 +33,7 @@ func TestLargeSavesCountBeforeTheirPlayersCome(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := NewMeter(def, core, false)
+		m := NewMeter(def, core, nil, None)
 		step := watch
 		for range 90 {
 			step = m.rule.Tick(ms, core.Usage().State+m.coming)
@@ -55,11 +55,11 @@ func TestPausedMatchDoesNotReturn(t *testing.T) {
 		var loads atomic.Int32
 		def := counterGame(func(m *counter, b []byte) error { m.value = b; loads.Add(1); return nil })
 		o := newOwner(t, def)
-		m := NewMeter(def, o.Core, true)
+		m := NewMeter(def, o.Core, nil, ToDifferences)
 		o.Look(func(_ uint32, world game.Match) { world.(*counter).value = make([]byte, maxState) })
 		o.step(journal.Event{Kind: journal.EventPause, Number: 1})
 		for range 250 {
-			if change := m.Tick(o.Core, o.step()); change != None || loads.Load() > 3 {
+			if change := m.Tick(o.Core, o.step(), Near); change != None || loads.Load() > 3 {
 				t.Fatalf("change %d after %d loads", change, loads.Load())
 			}
 			time.Sleep(100 * ms)
@@ -90,10 +90,10 @@ func TestMeterAfterTheSwitch(t *testing.T) {
 				return nil
 			})
 			o := newOwner(t, def)
-			m := NewMeter(def, o.Core, true)
+			m := NewMeter(def, o.Core, nil, ToDifferences)
 			play := func(length time.Duration) Change {
 				for began := time.Now(); time.Since(began) <= length; time.Sleep(100 * ms) {
-					if change := m.Tick(o.Core, o.step()); change != None {
+					if change := m.Tick(o.Core, o.step(), Near); change != None {
 						return change
 					}
 				}
@@ -107,6 +107,57 @@ func TestMeterAfterTheSwitch(t *testing.T) {
 				t.Errorf("%s: change %d, error %v", name, change, m.Err())
 			}
 			synctest.Wait()
+		})
+	}
+}
+
+// Each match has a state of three quarters of maxState when this owner takes it over.
+func TestMeterOfANearbyMatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlier            Change
+		reach              Reach
+		rate, size, others int
+		within             time.Duration // it returns; 0: never
+	}{
+		"in its zone":           {earlier: ToNearby, reach: Near, rate: 500_000},
+		"without a standby":     {earlier: ToNearby, reach: Undecided, rate: 500_000},
+		"in another zone":       {earlier: ToNearby, reach: Far, rate: 500_000, within: 400 * ms},
+		"small, in another":     {earlier: ToDifferences, reach: Far},
+		"large, in its zone":    {earlier: ToDifferences, reach: Near, size: maxState + 1000},
+		"large, in another":     {earlier: ToDifferences, reach: Far, size: maxState + 1000, within: 400 * ms},
+		"larger":                {earlier: ToNearby, reach: Near, size: 2 * maxState, within: 400 * ms},
+		"too fast":              {earlier: ToNearby, reach: Near, rate: 3 * maxNearRate, within: 6 * time.Second},
+		"the budget is tight":   {earlier: ToNearby, reach: Near, rate: 500_000, others: admittedRate},
+		"the budget is used up": {earlier: ToNearby, reach: Near, rate: 1e5, others: nodeRate, within: 6 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			def := counterGame(func(m *counter, b []byte) error { m.value = b; return nil })
+			o, budget := newOwner(t, def), new(Allowance)
+			resize := func(size int) {
+				o.Look(func(_ uint32, world game.Match) { world.(*counter).value = make([]byte, size) })
+			}
+			resize(maxState * 3 / 4)
+			o.step()
+			m := NewMeter(def, o.Core, budget, c.earlier)
+			resize(c.size)
+			change := None
+			for began := time.Now(); change == None && time.Since(began) < cmp.Or(c.within, time.Minute); {
+				budget.renew("others", usage{rate: c.others})
+				m.Spend(c.rate / 10)
+				change = m.Tick(o.Core, o.step(), c.reach)
+				time.Sleep(100 * ms)
+			}
+			if c.within == 0 && change != None || c.within > 0 && change != ToReplay {
+				t.Errorf("%s: change %d", name, change)
+			}
+			want := c.others
+			if c.within == 0 {
+				want += c.rate
+			}
+			if used := budget.Used(); used != float64(want)/nodeRate {
+				t.Errorf("%s: %v of the budget is used", name, used)
+			}
+			time.Sleep(time.Second) // for a check
 		})
 	}
 }

@@ -2,6 +2,9 @@
 // which runs the game logic a second time. Rule is the decision, and Meter takes the measurements for it. After the
 // switch, a failover depends on the game's Save and Load, so the Meter keeps checking them on a copy of the match.
 //
+// Bytes that go to another zone are paid for, so their limits are fixed. On the node's own disk and within its zone,
+// the limits grow with the CPU time that a match saves, and an Allowance bounds the node's sum.
+//
 // The decision is not match state. It depends on the machine, and changes nothing that players or recordings get.
 package replaycost
 
@@ -20,7 +23,7 @@ const (
 	engineCost = 500 * time.Microsecond
 	// advantage is how many times the time of a difference its logic must take.
 	advantage = 3
-	// maxRate bounds the differences, in bytes a second. A node does not know what its network costs.
+	// maxRate bounds the differences between zones, in bytes a second. A node does not know what its network costs.
 	maxRate = 64_000
 	// Below heavyLogic, the differences count as if all seats were taken. Otherwise a game whose state is mostly that
 	// of its players would switch while the first of them waits for the others.
@@ -32,6 +35,20 @@ const (
 	// maxLoadTicks bounds Def.New and Load, in ticks of its logic. A standby without a core runs them when it takes
 	// over. The bound is relative, because the cheaper the matches are, the more of them fail over at once.
 	maxLoadTicks = 2
+)
+
+// What a match may have instead of maxRate, maxState and maxLoadTicks, if its differences stay in the zone.
+const (
+	// ratePerCore is the bytes a second for each core that is saved. Sending or writing them takes a few percent of it.
+	ratePerCore = 16_000_000
+	// maxNearRate leaves a match seconds of room in the queues to its disk and its standby, also at twice the rate.
+	maxNearRate = 1_000_000
+	// statePerMicrosecond is the bytes of state for each microsecond of a tick's logic.
+	statePerMicrosecond = 512
+	maxNearState        = 2 << 20
+	// A load may take as long as a second of the logic, up to maxNearLoad. The checks then cost at most a tenth of the
+	// saving. A game that builds a large level in Def.New needs this.
+	maxNearLoad = 100 * time.Millisecond
 )
 
 // When the rule measures.
@@ -67,6 +84,7 @@ const (
 type Rule struct {
 	hz, window int           // ticks
 	expensive  time.Duration // the logic of a tick from which on it is
+	near       bool          // the differences would stay in the zone; may change between ticks
 	step       Step
 	wait       int           // ticks until it may sample again
 	pause      time.Duration // after the next refusal
@@ -100,6 +118,29 @@ func (r *Rule) ticksIn(d time.Duration) int {
 	return int(min(d.Seconds()*float64(r.hz), math.MaxInt32))
 }
 
+// nearState returns the limit on the state of a match whose differences stay in the zone.
+func (r *Rule) nearState() int {
+	return int(min(max(maxState, statePerMicrosecond*r.logic.Microseconds()), maxNearState))
+}
+
+func (r *Rule) stateLimit() int {
+	if r.near {
+		return r.nearState()
+	}
+	return maxState
+}
+
+func (r *Rule) rateLimit() int {
+	if !r.near {
+		return maxRate
+	}
+	savedCores := (r.logic - min(r.diff, r.logic/advantage)).Seconds() * float64(r.hz)
+	return int(min(max(maxRate, ratePerCore*savedCores), maxNearRate))
+}
+
+// rate returns the bytes a second of the differences. It grows until all have been sampled.
+func (r *Rule) rate() int { return r.bytes * r.hz / (sampleWindows * r.window) }
+
 // Tick takes the time that a replay of the last tick would take, and the bytes of the state after it.
 func (r *Rule) Tick(logic time.Duration, size int) Step {
 	if r.step >= Load {
@@ -109,7 +150,7 @@ func (r *Rule) Tick(logic time.Duration, size int) Step {
 	if r.ticks++; r.ticks == r.window {
 		r.endWindow(size)
 	}
-	if size > maxState {
+	if size > r.stateLimit() {
 		r.step = watch
 	}
 	return r.step
@@ -132,7 +173,7 @@ func (r *Rule) endWindow(size int) {
 	r.logic = min(r.logic, logic)
 	growth := float64(max(0, size-r.firstSize)) / float64(r.windows*r.window) * float64(r.ticksIn(growthHorizon))
 	switch {
-	case float64(size)+growth > maxState:
+	case float64(size)+growth > float64(r.stateLimit()):
 		r.step = watch
 	case r.step == watch && r.windows >= watchWindows && r.wait == 0:
 		r.step, r.diff = sample, math.MaxInt64
@@ -149,18 +190,25 @@ func (r *Rule) Sampled(bytes int, took time.Duration, taken, seats int) Step {
 	r.samples++
 	r.bytes += bytes
 	r.diff = min(r.diff, took)
-	all := sampleWindows * r.window
 	switch {
-	case r.bytes*r.hz > maxRate*all, r.samples >= minSamples && advantage*r.diff > r.logic:
+	case r.rate() > r.rateLimit(), r.samples >= minSamples && advantage*r.diff > r.logic:
 		r.refuse(0)
-	case r.samples == all:
+	case r.samples == sampleWindows*r.window:
 		r.step = Load
 	}
 	return r.step
 }
 
 // LoadLimit returns the longest time with which Loaded leads to Switch.
-func (r *Rule) LoadLimit() time.Duration { return maxLoadTicks * r.logic }
+func (r *Rule) LoadLimit() time.Duration {
+	if !r.near {
+		return r.quickLoad()
+	}
+	return max(r.quickLoad(), min(time.Duration(r.hz)*r.logic, maxNearLoad))
+}
+
+// quickLoad returns the longest load that needs no Allowance.
+func (r *Rule) quickLoad() time.Duration { return maxLoadTicks * r.logic }
 
 // Loaded takes the time that Def.New and Load took for the match's state, and whether the copy passed its check. If
 // not, the match keeps the replay for good, because a failover by differences would depend on them.

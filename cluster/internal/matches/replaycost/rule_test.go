@@ -19,6 +19,7 @@ type match struct {
 	size, growth      int // bytes of the state, and more in each second
 	free              int // seats of ten
 	lossy, scripted   bool
+	near              bool
 
 	logicAt func(tick int) time.Duration // replaces logic
 }
@@ -33,6 +34,7 @@ type outcome struct {
 // play drives a Rule as a Meter does. slowed returns how long some work takes on the machine.
 func (m match) play(length time.Duration, slowed func(time.Duration) time.Duration) (o outcome) {
 	r := newRule(m.hz, m.load, m.scripted)
+	r.near = m.near
 	for tick := 1; tick <= int(length.Seconds())*m.hz; tick++ {
 		logic := m.logic
 		if m.logicAt != nil {
@@ -127,9 +129,37 @@ func TestOtherMatchesKeepTheReplayAndPayLittle(t *testing.T) {
 	}
 }
 
+func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
+	for name, c := range map[string]struct {
+		match
+		switches bool
+	}{
+		"survival game": {match{hz: 30, logic: ms, diff: 100 * µs, rate: 200_000, size: 1e5, scripted: true}, true},
+		"large state":   {heavy.with(func(m *match) { m.size, m.diff = 600_000, 300*µs }), true},
+		"larger state":  {heavy.with(func(m *match) { m.size, m.diff = 800_000, 300*µs }), false},
+		"huge state":    {heavy.with(func(m *match) { m.size, m.logic = 3<<20, 20*ms }), false},
+		"huge rate":     {heavy.with(func(m *match) { m.rate, m.logic = 2*maxNearRate, 20*ms }), false},
+		"small saving":  {match{hz: 30, logic: 100 * µs, diff: 10 * µs, rate: 70_000}, false},
+		"no saving":     {heavy.with(func(m *match) { m.rate, m.diff = 70_000, 600*µs }), false},
+		"slow load":     {heavy.with(func(m *match) { m.load = 20 * ms }), true},
+		"slower load":   {heavy.with(func(m *match) { m.load = 50 * ms }), false},
+		"in an engine":  {match{hz: 30, logic: 400 * µs, diff: 20 * µs, rate: 70_000, scripted: true}, false},
+	} {
+		if o := c.play(10*time.Minute, quiet); o.switched != 0 {
+			t.Errorf("%s: switched between zones", name)
+		}
+		c.near = true
+		at := c.play(10*time.Minute, quiet).switched
+		if (at != 0) != c.switches || c.switches && (at < 4*time.Second || at > 7*time.Second) {
+			t.Errorf("%s: switched after %v", name, at)
+		}
+	}
+}
+
 func TestABusyMachineDoesNotSwitchLightMatches(t *testing.T) {
 	light := match{hz: 30, logic: minLogic * 3 / 4, diff: 2 * µs, load: 10 * µs, rate: 5000, size: 1000}
-	for seed := range uint64(20) {
+	for seed := range uint64(40) {
+		light.near = seed >= 20
 		if o := light.play(time.Hour, busy(seed)); o != (outcome{}) {
 			t.Errorf("seed %d: %+v", seed, o)
 		}

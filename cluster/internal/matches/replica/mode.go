@@ -3,16 +3,21 @@ package replica
 // Mode says whether ticks go to the receivers as records or as state differences, and why. It is sent between nodes.
 type Mode string
 
-// The modes. A match goes from Replayed to Switched and on to Returned, and from the first or the last to Forced.
+// The modes. A match goes from Replayed to Switched or Nearby and on to Returned, and from the first or the last to
+// Forced. A node that takes a match over in a mode that it does not know begins with Replayed.
 const (
 	Replayed Mode = ""         // records
 	Switched Mode = "switched" // differences, because a replay costs too much
-	Returned Mode = "returned" // records for good, because the state has outgrown differences
+	Nearby   Mode = "nearby"   // likewise, by the limits that apply only on a disk or within a zone
+	Returned Mode = "returned" // records for good, because the match has outgrown differences
 	Forced   Mode = "forced"   // differences for good: the game is not exact, or a receiver cannot replay it
 )
 
 // Differs reports whether ticks go as state differences.
-func (m Mode) Differs() bool { return m == Switched || m == Forced }
+func (m Mode) Differs() bool { return m.chosen() || m == Forced }
+
+// chosen reports whether ticks go as state differences although records would do.
+func (m Mode) chosen() bool { return m == Switched || m == Nearby }
 
 // Mode returns how the match is replicated, from the next checkpoint on at the latest.
 func (s *Source) Mode() Mode {
@@ -28,24 +33,27 @@ func (s *Source) Inexact() bool {
 	return s.inexact
 }
 
-// UseDifferences changes from Replayed to Switched, and does nothing in another mode. Unlike after a divergence,
-// receivers keep their state: the records lead to the next checkpoint, where the differences begin.
-func (s *Source) UseDifferences() {
+// TakeDiffBytes returns the bytes of the differences that have been made since the last call.
+func (s *Source) TakeDiffBytes() int { return int(s.diffBytes.Swap(0)) }
+
+// UseDifferences changes from Replayed to Switched or Nearby, and does nothing in another mode. Unlike after a
+// divergence, receivers keep their state: the records lead to the next checkpoint, where the differences begin.
+func (s *Source) UseDifferences(mode Mode) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.mode == Replayed {
-		s.mode, s.inexact = Switched, true
+		s.mode, s.inexact = mode, true
 		s.cfg.Stats.Switched.Add(1)
 		s.ask()
 	}
 }
 
-// UseRecords changes from Switched to Returned, and does nothing in another mode. The differences lead to the next
-// checkpoint, where the records begin. A receiver loads the state that it holds when the first of them comes.
+// UseRecords changes from Switched or Nearby to Returned, and does nothing in another mode. The differences lead to the
+// next checkpoint, where the records begin. A receiver loads the state that it holds when the first of them comes.
 func (s *Source) UseRecords() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.mode == Switched {
+	if s.mode.chosen() {
 		s.mode = Returned
 		s.cfg.Stats.Returned.Add(1)
 		s.ask()

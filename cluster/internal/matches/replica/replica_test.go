@@ -99,9 +99,9 @@ func TestUseDifferences(t *testing.T) {
 		w.join("learner")
 		w.run(50+int(seed), faults)
 		snapshots := w.stats.Snapshots.Load()
-		w.owner.src.UseDifferences()
+		w.owner.src.UseDifferences(Switched)
 		w.run(50, faults)
-		w.owner.src.UseDifferences()
+		w.owner.src.UseDifferences(Switched)
 		for _, x := range w.nodes {
 			w.mend(x)
 		}
@@ -131,11 +131,11 @@ func TestUseRecords(t *testing.T) {
 		w.join("learner")
 		w.run(50, faults)
 		snapshots := w.stats.Snapshots.Load()
-		w.owner.src.UseDifferences()
+		w.owner.src.UseDifferences(Switched)
 		w.run(int(seed), faults)
 		w.owner.src.UseRecords()
 		w.run(50, faults)
-		w.owner.src.UseDifferences()
+		w.owner.src.UseDifferences(Switched)
 		for _, x := range w.nodes {
 			w.mend(x)
 		}
@@ -161,7 +161,7 @@ func TestResumeMode(t *testing.T) {
 	}{
 		{Replayed, false, Replayed}, {Replayed, true, Replayed}, {"of a later release", true, Replayed},
 		{Switched, true, Switched}, {Switched, false, Replayed}, {Forced, true, Forced}, {Forced, false, Replayed},
-		{Returned, true, Returned}, {Returned, false, Returned},
+		{Returned, true, Returned}, {Returned, false, Returned}, {Nearby, true, Nearby}, {Nearby, false, Replayed},
 	} {
 		w := newWorld(t, games()["tag"], 1, 3, nil)
 		cfg, over := w.owner.src.cfg, Handover{Inexact: c.inexact}

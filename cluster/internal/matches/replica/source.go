@@ -3,6 +3,7 @@ package replica
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game/journal"
@@ -16,6 +17,8 @@ type Source struct {
 	cfg    SourceConfig
 	match  []byte
 	header []byte // encoded
+
+	diffBytes atomic.Int64 // see TakeDiffBytes
 
 	mu sync.Mutex // guards the following
 
@@ -80,7 +83,7 @@ func NewSource(cfg SourceConfig) (*Source, error) {
 		}
 		s.cfg.From = nil // not needed any more, and large
 	}
-	if !cfg.Exact || s.inexact && s.mode != Switched {
+	if !cfg.Exact || s.inexact && !s.mode.chosen() {
 		s.mode = Forced
 	}
 	return s, nil
@@ -222,6 +225,7 @@ func (s *Source) addDiff(state *loop.State) {
 		s.cut()
 	default:
 		body := s.differ.Append(s.tail.buffer(), s.save.state.Bytes(), state.Bytes())
+		s.diffBytes.Add(int64(len(body)))
 		if !s.fits(body) {
 			s.cut()
 			return

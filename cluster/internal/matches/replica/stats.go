@@ -18,7 +18,7 @@ type Stats struct {
 	Divergences atomic.Uint64 // matches that changed to state differences because a hash differed
 	Upgrades    atomic.Uint64 // matches that changed to them for a receiver of another version or release
 	Switched    atomic.Uint64 // matches that changed to them because their logic is expensive, which is no fault
-	Returned    atomic.Uint64 // those of them that went back to records because their state grew
+	Returned    atomic.Uint64 // those of them that went back to records because they outgrew differences
 
 	// of standbys
 	Applied   atomic.Uint64 // records and differences applied and proven

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -372,9 +371,9 @@ func (s *Scheduler) nodes() []place.Node {
 		if x.Load == (member.Load{}) {
 			x.Load.FreeMatches = 1 // it has not said anything yet; it is asked before anything is placed there
 		}
-		host, _, _ := net.SplitHostPort(x.Meta.Link) // "" of a node alone
+		zone, host := siteOf(x.Meta)
 		list = append(list, place.Node{
-			ID: x.ID, Region: x.Meta.Region, Zone: cmp.Or(x.Meta.Zone, host), Host: host, Draining: x.Load.Draining,
+			ID: x.ID, Region: x.Meta.Region, Zone: zone, Host: host, Draining: x.Load.Draining,
 			Matches: x.Load.Matches, Free: x.Load.FreeMatches,
 			Load: float64(x.Load.Players) / float64(max(1, x.Load.Players+x.Load.FreePlayers)),
 		})

@@ -1,10 +1,29 @@
 package scheduler
 
 import (
+	"cmp"
+	"net"
 	"slices"
 
+	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
 )
+
+// siteOf returns a node's zone and machine. A node that has not named its zone shares one only with its machine.
+func siteOf(m member.Meta) (zone, host string) {
+	host, _, _ = net.SplitHostPort(m.Link) // "" of a node alone
+	return cmp.Or(m.Zone, host), host
+}
+
+// SharesZone reports whether another node is in the region and the zone of this one, and whether it is known at all.
+func (s *Scheduler) SharesZone(node string) (same, known bool) {
+	view := s.peers.View()
+	self, _ := view.Node(s.peers.ID())
+	other, known := view.Node(node)
+	here, _ := siteOf(self.Meta)
+	there, _ := siteOf(other.Meta)
+	return known && self.Meta.Region == other.Meta.Region && here == there, known
+}
 
 // Respread says which member of a match of this node shares a zone with another one, and returns the nodes that could
 // replace it from a zone that the match does not use. The standby comes first. better is empty if nothing can be

@@ -15,6 +15,7 @@ type Conditions struct {
 	Delay time.Duration // each pair of nodes has an additional one-way delay of its own, up to this
 
 	// Churn has so much of an exact ledger's state change in each tick that it keeps the replay, whatever its Load.
+	// For that, the nodes have no budget for larger differences on a disk or within a zone.
 	Churn bool
 }
 

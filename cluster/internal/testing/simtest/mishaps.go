@@ -13,6 +13,8 @@ type Mishaps struct {
 	Grows, Shrinks atomic.Uint32 // in between, the state is too large for state differences
 	Spoils         atomic.Uint32 // the state does not load any more
 	Recalls        atomic.Uint32 // a field that has been set for a long time, and is not saved, matters
+
+	OnDisk bool // the grown state is too large even for the differences on a node's own disk; set before Apply
 }
 
 // Apply gives a ledger game the mishaps.
@@ -27,6 +29,7 @@ func (x *Mishaps) Apply(def *game.Def) {
 // The bytes that follow the ledger's own.
 const (
 	grownBytes   = 264 << 10
+	grownOnDisk  = 2056 << 10
 	spoiledBytes = 1
 )
 
@@ -50,7 +53,10 @@ func (m *unlucky) Step(t *game.Tick) {
 
 func (m *unlucky) Save(b []byte) []byte {
 	b = m.Match.Save(b)
-	if m.grown {
+	switch {
+	case m.grown && m.mishaps.OnDisk:
+		b = append(b, make([]byte, grownOnDisk)...)
+	case m.grown:
 		b = append(b, make([]byte, grownBytes)...)
 	}
 	if m.spoiled {

@@ -73,6 +73,7 @@ func (w *World) newNode(name string, cfg *cluster.Config) *Node {
 	env.Listen, env.Dial = n.listen, n.Machine.Dial
 	env.Gossip = func(c *member.Config) { c.Transport, c.Resolve = n.Machine.Transport(), w.Net.Resolve }
 	env.Alarm = func() *netcode.Alarm { return nil }
+	env.NoAllowance = w.Conditions.Churn
 	env.Frozen = func() {
 		if thawed := n.frozen.Load(); thawed != nil {
 			<-*thawed

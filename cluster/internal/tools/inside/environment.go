@@ -43,6 +43,8 @@ type Environment struct {
 	// Ahead says how far overtime dev has put the games' clock ahead: at once, and after each jump.
 	Ahead <-chan time.Duration
 
+	NoAllowance bool // state differences have the limits between zones everywhere
+
 	Frozen func() // blocks while a simulation has the process stopped
 	Moved  func() // is called when a stop has migrated the matches
 

@@ -1,6 +1,7 @@
 package folder
 
 import (
+	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replaycost"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
@@ -16,7 +17,7 @@ func (w *writer) replays(c *loop.Core, rec *journal.Record) bool {
 	case w.follower != nil:
 		return w.replaysInCluster(c, rec)
 	case rec == nil && w.def.Exact && !w.diverges() && !storage.TurnBased(c):
-		w.meter = replaycost.NewMeter(w.def, c, false)
+		w.meter = replaycost.NewMeter(w.def, c, w.store.cfg.Failover.Allowance(), replaycost.None)
 		w.useRecords(replica.Replayed)
 	case rec == nil:
 		w.show(replica.Forced)
@@ -64,14 +65,14 @@ func (w *writer) diverges() bool {
 // measure changes between records and state differences as the meter says.
 func (w *writer) measure(c *loop.Core, rec *journal.Record) {
 	host, stats := w.store.cfg.Host, w.store.cfg.Failover.ReplicaStats
-	switch w.meter.Tick(c, rec) {
-	case replaycost.ToDifferences:
+	switch change := w.meter.Tick(c, rec, replaycost.Disk); change {
+	case replaycost.ToDifferences, replaycost.ToNearby:
 		if host.FailedChecks()[w.game] != nil {
 			w.meter = nil
 			return
 		}
 		stats().Switched.Add(1)
-		w.useDifferences(replica.Switched)
+		w.useDifferences(failover.ModeAfter(change))
 	case replaycost.ToReplay:
 		w.meter = nil
 		stats().Returned.Add(1)

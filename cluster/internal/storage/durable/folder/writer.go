@@ -124,7 +124,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 	if first && cluster {
 		w.follower.beginLocked(w, tick)
 	}
-	if first || !w.defers && w.stream.NeedsStart() {
+	if first || !w.defers && (w.stream.NeedsStart() || w.encoder.SlowToRead()) {
 		header := c.Header()
 		w.hz, w.owes = uint32(header.Hz), false
 		w.described.Time = now
@@ -176,6 +176,9 @@ func (w *writer) appendTick(c *loop.Core, rec *journal.Record, diff bool) {
 	}
 	start := len(w.buf)
 	w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, diff || allowed)
+	if w.meter != nil && w.mode == replica.Nearby {
+		w.meter.Spend(len(w.buf) - start)
+	}
 	if allowed {
 		w.budget.Spend(len(w.buf) - start)
 		w.defers = false

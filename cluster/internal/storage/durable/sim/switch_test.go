@@ -9,6 +9,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
 )
@@ -78,6 +79,7 @@ func TestSimDurableCrashInTheSwitch(t *testing.T) {
 func bootSwitched(w *simtest.DiskWorld, mishaps *simtest.Mishaps) (n *simtest.Node, match string) {
 	w.Exact = true
 	w.Conditions.Load, w.Conditions.Churn = max(0.3, w.Conditions.Load), false
+	mishaps.OnDisk = true
 	w.Adjust = func(c *cluster.Config) { mishaps.Apply(&c.Games[0]) }
 	n = w.Boot("")
 	match = w.Create(n, 2).ID
@@ -124,6 +126,32 @@ func TestSimDurableCrashInTheReturn(t *testing.T) {
 	if len(moments) != 2 {
 		t.Errorf("crashes by whether the file had records: %v", moments)
 	}
+}
+
+// A match whose differences are too large for another zone gets them on the disk, and a crash takes nothing back.
+func TestSimDurableLargeDifferences(t *testing.T) {
+	simtest.Seeds(t, 2, func(world *simtest.World) {
+		w := &simtest.DiskWorld{World: world, Single: true}
+		w.Exact = true
+		w.Conditions.Load, w.Conditions.Churn = max(0.3, w.Conditions.Load), true
+		w.Adjust = func(c *cluster.Config) { nodetest.Env(c).NoAllowance = false }
+		n := w.Boot("")
+		match := w.Create(n, 2).ID
+		for range 2 {
+			time.Sleep(2 * time.Second)
+			if m := w.Shown(n, match); m.Replication != "reexecution" {
+				w.Fail("at first: %+v", m)
+			}
+			time.Sleep(20 * time.Second)
+			m, used := w.Shown(n, match), n.Operator.Counters().DifferencesUsed
+			if m.Replication != "differences" || !m.Protected || used < 0.004 || used > 0.006 { // 80 kB/s
+				w.Fail("%+v uses %v of the budget", m, used)
+			}
+			n = w.Boot(w.Crash(n)[0])
+		}
+		w.CheckAllPlay()
+		w.CheckHistories()
+	})
 }
 
 func TestSimDurableReturnIsForGood(t *testing.T) {

@@ -1,0 +1,95 @@
+package replaycost
+
+import (
+	"maps"
+	"sync"
+	"time"
+)
+
+const (
+	// nodeRate bounds the sum of the differences, in bytes a second. It is an eighth of a gigabit link, and of a
+	// cloud's ordinary volume.
+	nodeRate = 16_000_000
+	// admittedRate is the part of it up to which matches switch. The rest is for the growth of those that have.
+	admittedRate = nodeRate * 3 / 4
+	// loadPerCore bounds the sum of the loads that standbys must do when this node fails. It is the most that they add
+	// to the pause, if one node of the same size takes over all matches.
+	loadPerCore = 50 * time.Millisecond
+
+	// A match reports its usage at intervals of reportEvery. So one that has ended or left need not say so.
+	reportEvery = 5 * time.Second
+	reportLasts = 2 * reportEvery
+)
+
+// An Allowance is a node's budget for the matches whose differences exceed the limits between zones. The zero value is
+// that of a node with one core. Any goroutine.
+type Allowance struct {
+	Cores float64 // of the node; not changed once in use
+
+	mu      sync.Mutex // guards the following
+	reports map[string]report
+}
+
+// usage is what a match takes of an Allowance.
+type usage struct {
+	rate int           // bytes a second
+	load time.Duration // of a standby that takes over; 0 if there is none
+}
+
+type report struct {
+	usage
+	at time.Time
+}
+
+// Used returns the share that is taken of the budget for bytes or of that for loads, whichever is higher. A nil
+// Allowance has none.
+func (a *Allowance) Used() float64 {
+	if a == nil {
+		return 0
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	sum := a.sumLocked()
+	return max(float64(sum.rate)/nodeRate, float64(sum.load)/float64(a.maxLoad()))
+}
+
+func (a *Allowance) maxLoad() time.Duration {
+	return time.Duration(max(1, a.Cores) * float64(loadPerCore))
+}
+
+// admit reports whether a match may switch to differences, and counts it if so.
+func (a *Allowance) admit(match string, u usage) bool {
+	return a.take(match, u, func(sum usage) bool {
+		return sum.rate <= admittedRate && (u.load == 0 || sum.load <= a.maxLoad())
+	})
+}
+
+// renew reports whether a match may keep its differences. If not, it stops counting, so no other has to give way too.
+// Loads end none: their sum grows mostly by a failover, after which a node has no time for replays.
+func (a *Allowance) renew(match string, u usage) bool {
+	return a.take(match, u, func(sum usage) bool { return sum.rate <= nodeRate })
+}
+
+func (a *Allowance) take(match string, u usage, fits func(sum usage) bool) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.reports == nil {
+		a.reports = map[string]report{}
+	}
+	a.reports[match] = report{u, time.Now()}
+	if !fits(a.sumLocked()) {
+		delete(a.reports, match)
+		return false
+	}
+	return true
+}
+
+func (a *Allowance) sumLocked() (sum usage) {
+	now := time.Now()
+	maps.DeleteFunc(a.reports, func(_ string, r report) bool { return now.Sub(r.at) > reportLasts })
+	for _, r := range a.reports {
+		sum.rate += r.rate
+		sum.load += r.load
+	}
+	return sum
+}

@@ -1,0 +1,49 @@
+package replaycost
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestAllowanceBoundsTheLoadsOfAFailover(t *testing.T) {
+	a, slow := Allowance{Cores: 2}, usage{load: 20 * ms}
+	admitted := 0
+	for a.admit(fmt.Sprint(admitted), slow) {
+		admitted++
+	}
+	if admitted != 5 || a.Used() != 1 {
+		t.Errorf("%d matches use %v", admitted, a.Used())
+	}
+	if !a.renew("taken over", slow) || !a.admit("on a disk", usage{rate: 1}) {
+		t.Error("the loads refuse a match that has switched, or has no standby")
+	}
+}
+
+func TestAllowanceBoundsTheRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var a Allowance
+		admitted := 0
+		for a.admit(fmt.Sprint(admitted), usage{rate: maxNearRate}) {
+			admitted++
+		}
+		if admitted != admittedRate/maxNearRate || a.Used() != 0.75 {
+			t.Fatalf("%d matches use %v", admitted, a.Used())
+		}
+		time.Sleep(reportEvery)
+		kept := 0
+		for i := range admitted {
+			if a.renew(fmt.Sprint(i), usage{rate: 2 * maxNearRate}) {
+				kept++
+			}
+		}
+		if kept != nodeRate/(2*maxNearRate) || a.Used() != 1 {
+			t.Errorf("at twice the rate, %d matches use %v", kept, a.Used())
+		}
+		time.Sleep(reportLasts + time.Second)
+		if a.Used() != 0 {
+			t.Errorf("matches that have ended use %v", a.Used())
+		}
+	})
+}

@@ -337,10 +337,10 @@ helm-install:
 bench:
 	go test -run '^$$' -bench . -benchmem ./...
 
-## Measure and rewrite the manual's figures (Linux, 35 minutes); ROWS= only prints some, BASE=COMMIT compares
+## Measure and rewrite the manual's figures (Linux, an hour); ROWS= only prints some, BASE=COMMIT compares
 benchmarks:
 	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) $(if $(CROWD),-crowd) \
-		$(if $(RESUME),-resume) $(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %)
+		$(if $(RESUME),-resume) $(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %) $(LIMIT:%=-limit %)
 
 # Measure crowds of 0.5 to 10 times capacity, and draw them into bin (Linux, 25 minutes); CURVES= selects
 launch-curve:

@@ -53,7 +53,7 @@ func TestSelectRows(t *testing.T) {
 		"tick/2k":                    "tick/2k/1 tick/2k/3",
 		"state/10kB/json":            "state/10kB/json/1 state/10kB/json/3",
 		"cores/1":                    "cores/1/1 cores/1/3",
-		"peer/monsters/ts":           "peer/monsters/ts/1 peer/monsters/ts/3",
+		"peer/monsters/ts":           "peer/monsters/ts/1 peer/monsters/ts/durable peer/monsters/ts/3",
 		"arena/6x64/2":               "arena/6x64/2 floor/6x64",
 	} {
 		if got := strings.Join(rowNames(mustSelect(t, options{rows: rows})), " "); got != want {
@@ -167,7 +167,7 @@ func TestPagesKeepTheirText(t *testing.T) {
 	}
 }
 
-// No figure was edited by hand, and none is from another run.
+// No figure was edited by hand, and none is missing.
 func TestPagesShowTheRecordedRun(t *testing.T) {
 	f, err := readFigures("../..")
 	if err != nil {

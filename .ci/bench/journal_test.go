@@ -3,8 +3,10 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -59,6 +61,61 @@ func TestEarlierLossAndCrowdKeepTheirDates(t *testing.T) {
 	for _, want := range []string{"On Monday.\n\n| client", "| go | 77 |", "On Tuesday.", "On Friday."} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
+		}
+	}
+}
+
+func TestInterruptedRunWritesItsFirstRowsAndMarksTheOthers(t *testing.T) {
+	o := options{root: copyPages(t), rounds: 2, window: time.Second}
+	earlier := figures{About: "On Monday.", Rows: map[string][]sample{}}
+	for _, name := range pageRows {
+		earlier.Rows[name] = []sample{{"cpu": 1, "cores": 0.1}}
+	}
+	versions := filepath.Join(o.root, colyseusFolder, "package.json")
+	if err := errors.Join(earlier.publish(o.root), writeJSON(versions, struct{}{})); err != nil {
+		t.Fatal(err)
+	}
+	calls := map[string]int{}
+	run := func(stopAt string) error {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		j, err := openJournal(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		measure := func(r row, _ *side) (sample, error) {
+			if r.name == stopAt {
+				stop()
+				return nil, ctx.Err()
+			}
+			calls[r.name]++
+			return sample{"cpu": 7, "cores": 0.7}, nil
+		}
+		l := &lab{options: o, journal: j}
+		return l.measurePages(ctx, mustSelect(t, o), &side{results: results{}}, "On Friday.", measure, io.Discard)
+	}
+	if err := run("games/shooter/3"); !errors.Is(err, context.Canceled) {
+		t.Fatal(err)
+	}
+	readme, page := readPage(t, o.root, readmePage), readPage(t, o.root, benchmarksPage)
+	if !strings.Contains(readme, "70% of a core") || strings.Contains(readme, "Monday") {
+		t.Errorf("the README lacks the first rows:\n%s", readme)
+	}
+	for _, want := range []string{
+		"| shooter | 4 × 10 | unprotected | 1.00 |", "| 1 × 16 | durable | 7.00 | 7.00 to 7.00 |", "fewer rounds",
+		"earlier run: `games/dungeon`, `games/heavy`, `games/physics`, `games/shooter`. On Monday.",
+	} {
+		if !strings.Contains(strings.ReplaceAll(page, "\n", " "), want) {
+			t.Errorf("no %q in\n%s", want, page)
+		}
+	}
+	o.resume = true
+	if err := run(""); err != nil || strings.Contains(readPage(t, o.root, benchmarksPage), "Monday") {
+		t.Errorf("the resumed run keeps earlier rows; error %v", err)
+	}
+	for name, count := range calls {
+		if count > o.rounds {
+			t.Errorf("%s was measured %d times", name, count)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -26,6 +27,7 @@ type options struct {
 	fill           bool
 	rounds         int
 	warmup, window time.Duration
+	limit          time.Duration
 	loss, crowd    bool
 	resume         bool
 	curves, loads  string
@@ -44,6 +46,7 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "how often to measure each row")
 	flag.DurationVar(&o.warmup, "warmup", 10*time.Second, "time from the last join to the measurement")
 	flag.DurationVar(&o.window, "window", 5*time.Second, "length of one measurement")
+	flag.DurationVar(&o.limit, "limit", 0, "time after which a run for the pages writes what it has; 0: none")
 	flag.BoolVar(&o.loss, "loss", false, "also measure packet loss, which needs root")
 	flag.BoolVar(&o.crowd, "crowd", false, "also measure the launch curve that the pages show")
 	flag.BoolVar(&o.resume, "resume", false, "measure only what the latest run for the pages lacks")
@@ -69,8 +72,13 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	if o.fill {
 		return fillPages(o.root)
 	}
-	if (o.resume || o.crowd) && !o.fillsPages() {
-		return errors.New("RESUME and CROWD are for a run that fills the pages, without ROWS or BASE")
+	if (o.resume || o.crowd || o.limit > 0) && !o.fillsPages() {
+		return errors.New("RESUME, CROWD and LIMIT are for a run that fills the pages, without ROWS or BASE")
+	}
+	if o.limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, o.limit)
+		defer cancel()
 	}
 	rows, err := selectRows(o)
 	if err != nil {
@@ -100,8 +108,8 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	about := l.describe(ctx)
 	measure := func(r row, s *side) (sample, error) { return r.measure(ctx, l, s) }
 	if o.fillsPages() {
-		measure = j.around(measure)
 		fmt.Fprintln(progress, "after an interruption or a failed row, RESUME=1 continues this run")
+		return l.measurePages(ctx, rows, sides[0], about, measure, progress)
 	}
 	if err := measureAll(ctx, rows, sides, o.rounds, measure, progress); err != nil {
 		return err
@@ -118,25 +126,12 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	if j.Loss != "" {
 		fmt.Fprintf(out, "\n%s\n%s", j.Loss, lossTable(j.Loss))
 	}
+	return failures(rows, sides...)
+}
+
+// failures returns the reasons why rows are not reported.
+func failures(rows []row, sides ...*side) error {
 	var missing []error
-	if o.fillsPages() {
-		if o.crowd && len(j.Crowd.Points) == 0 {
-			j.Crowd, err = l.pageCurve(ctx, sides, progress)
-			missing = append(missing, err, j.save())
-		}
-		f := j.figures
-		f.About, f.Rows = about, sides[0].results.samples()
-		if f.Peer, err = l.describePeer(ctx); err != nil {
-			return err
-		}
-		if err := f.keepEarlier(o.root); err != nil {
-			return err
-		}
-		if err := f.publish(o.root); err != nil {
-			return err
-		}
-		fmt.Fprintf(out, "\nwrote %s and the pages\n", figuresFile)
-	}
 	for _, s := range sides {
 		for _, r := range rows {
 			if err := s.results[r.name].failure(); err != nil {
@@ -145,4 +140,59 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 		}
 	}
 	return errors.Join(missing...)
+}
+
+// measurePages measures all rounds of the firstRows, and then those of the others. It fills the pages after each of
+// the two, also if ctx ends.
+func (l *lab) measurePages(ctx context.Context, rows []row, s *side, about string,
+	measure func(row, *side) (sample, error), progress io.Writer) error {
+	peer, err := l.describePeer(ctx)
+	if err != nil {
+		return err
+	}
+	j, sides := l.journal, []*side{s}
+	publish := func() error {
+		f := j.figures
+		f.Peer, f.Rows = peer, maps.Clone(j.Rows)
+		maps.DeleteFunc(f.Rows, func(name string, _ []sample) bool { return s.results[name].failure() != nil })
+		f.About = about + fewerRounds(rows, f.Rows, l.rounds)
+		if err := f.keepEarlier(l.root); err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "writing %s and the pages, with %d rows of earlier runs\n", figuresFile, len(f.Kept))
+		return f.publish(l.root)
+	}
+	first := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !isFirst(r.name) })
+	others := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return isFirst(r.name) })
+	for _, part := range [][]row{first, others} {
+		ended := measureAll(ctx, part, sides, l.rounds, j.around(measure), progress)
+		if err := publish(); err != nil {
+			return err
+		}
+		if errors.Is(ended, context.DeadlineExceeded) {
+			fmt.Fprintln(progress, "the time is over; RESUME=1 measures the rest")
+			return failures(rows, s)
+		} else if ended != nil {
+			return ended
+		}
+	}
+	if l.crowd && len(j.Crowd.Points) == 0 {
+		j.Crowd, err = l.pageCurve(ctx, sides, progress)
+		err = errors.Join(err, j.save(), publish())
+	}
+	return errors.Join(err, failures(rows, s))
+}
+
+// fewerRounds returns a line about the rows that a run has begun and not completed, if there are any.
+func fewerRounds(rows []row, measured map[string][]sample, rounds int) string {
+	count := 0
+	for _, r := range rows {
+		if n := len(measured[r.name]); !r.once && n > 0 && n < rounds {
+			count++
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\nThe run ended early, so %d rows have fewer rounds. A row of one round has no range.", count)
 }

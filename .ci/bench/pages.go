@@ -23,11 +23,12 @@ var pages = []string{benchmarksPage, sizingPage, readmePage}
 // generated matches a part of a page that this program owns. Everything else on the pages is written by hand.
 var generated = regexp.MustCompile(`(?s)<!-- make benchmarks: (\w+) -->.*?<!-- end -->`)
 
-// figures are the measurements of one run, but Loss and Crowd may be from earlier ones. All generated parts of the
-// pages follow from them.
+// figures are the measurements of one run, but Loss, Crowd and the Kept rows may be from earlier ones. All generated
+// parts of the pages follow from them.
 type figures struct {
 	About     string              // the date, the machine and the times
 	Rows      map[string][]sample // by name, with a sample for each round
+	Kept      map[string]string   `json:",omitempty"` // the rows of earlier runs, with their date and machine
 	Peer      string              // the versions in the rows of peer.go
 	Loss      string              // what .ci/loss/run has printed
 	LossAbout string              // its date and machine
@@ -66,18 +67,6 @@ func writeJSON(file string, v any) error {
 	return os.WriteFile(file, append(text, '\n'), 0o644)
 }
 
-// keepEarlier takes the packet loss and the crowd from the recorded figures, unless these have their own.
-func (f *figures) keepEarlier(root string) error {
-	earlier, err := readFigures(root)
-	if f.Loss == "" {
-		f.Loss, f.LossAbout = earlier.Loss, earlier.LossAbout
-	}
-	if len(f.Crowd.Points) == 0 {
-		f.Crowd = earlier.Crowd
-	}
-	return err
-}
-
 // publish records the figures, and fills the pages from the record.
 func (f figures) publish(root string) error {
 	if err := writeJSON(filepath.Join(root, figuresFile), f); err != nil {
@@ -88,6 +77,13 @@ func (f figures) publish(root string) error {
 
 // sections returns the generated parts of the pages, by name.
 func (f figures) sections() map[string]string {
+	sections := f.tables()
+	f.noteKept(sections)
+	return sections
+}
+
+// tables is sections without the notes on kept rows.
+func (f figures) tables() map[string]string {
 	all := results{}
 	for name, samples := range f.Rows {
 		all[name] = &result{samples: samples}
@@ -96,7 +92,7 @@ func (f figures) sections() map[string]string {
 		"run":       f.About + "\n",
 		"headline":  headlineTable(all),
 		"games":     gamesTable(all),
-		"peer":      paragraph(f.Peer) + peerTable(all),
+		"peer":      paragraph(f.Peer) + ratioTable(all) + "\n" + peerTable(all),
 		"arena":     arenaTable(all),
 		"world":     worldTable(all),
 		"idle":      idleTable(all["idle/3"]),

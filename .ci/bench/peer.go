@@ -6,29 +6,31 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 )
 
-// This file has the rows peer/LOAD/colyseus and peer/LOAD/LANGUAGE/NODES: one game on Colyseus and on Overtime.
+// This file has the rows peer/LOAD/colyseus and peer/LOAD/LANGUAGE/SETUP: one game on Colyseus and on Overtime.
 
 const colyseusFolder = ".ci/bench/colyseus"
 
-// peerLoad is a game of subject/world.go, with the sizes that make colyseus/server.ts the same game.
+// peerLoad is a game of subject/world.go, with the sizes that make a program in colyseusFolder the same game.
 type peerLoad struct {
 	name, title       string
 	world, script     string // the games in Go and in TypeScript
+	program           string // that of Colyseus
 	matches, players  int
 	monsters, objects int
 }
 
 var peerLoads = []peerLoad{
-	{"teams", "matches of 16", "empty", "movers", 30, 16, 0, 0},
-	{"duels", "duels", "empty", "movers", 100, 2, 0, 0},
-	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", 30, 4, 100, 2000},
+	{"crowd", "a crowd with 500 monsters", "crowd", "crowd", "crowd.ts", 1, 200, 500, 0},
+	{"teams", "matches of 16", "empty", "movers", "server.ts", 30, 16, 0, 0},
+	{"duels", "duels", "empty", "movers", "server.ts", 100, 2, 0, 0},
+	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", "server.ts", 30, 4, 100, 2000},
 }
 
 // rows returns the row of Colyseus, and then those of Overtime.
@@ -38,8 +40,9 @@ func (p peerLoad) rows() []row {
 	add := func(language string, w workload) {
 		w.role = "bots"
 		w.matches, w.players = p.matches, p.players
-		for _, w.nodes = range []int{1, 3} {
-			name := fmt.Sprintf("peer/%s/%s/%d", p.name, language, w.nodes)
+		for _, s := range setups {
+			w.nodes, w.durable = s.nodes, s.durable
+			name := fmt.Sprintf("peer/%s/%s/%s", p.name, language, s.name)
 			rows = append(rows, row{name: name, workload: w, measure: w.measure, compared: p.objects == 0})
 		}
 	}
@@ -63,7 +66,7 @@ func (p peerLoad) colyseus(w workload) func(context.Context, *lab, *side) (sampl
 		if len(buns) == 0 {
 			return nil, fmt.Errorf("npm has installed no Bun for this machine in %s", dir)
 		}
-		return w.measureOther(ctx, l, s, buns[0], filepath.Join(dir, "server.ts"),
+		return w.measureOther(ctx, l, s, buns[0], filepath.Join(dir, p.program),
 			strconv.Itoa(p.players), strconv.Itoa(p.monsters), strconv.Itoa(p.objects))
 	}
 }
@@ -98,10 +101,8 @@ func peerTable(all results) string {
 		peer := all[rows[0].name]
 		for _, r := range rows {
 			got, server := all[r.name], "Colyseus"
-			if r.script {
-				server = "TypeScript, " + r.setup()
-			} else if r.nodes > 0 {
-				server = "Go, " + r.setup()
+			if r.nodes > 0 {
+				server = r.language() + ", " + r.setup()
 			}
 			t.add(p.title, r.size(), server, got.cpu(1), got.cpuRange(), number(got.cpuTime()/peer.cpuTime()),
 				number(got.median("frames")), whole(got.median("received"), ""), whole(got.withHeaders(), ""),
@@ -111,30 +112,41 @@ func peerTable(all results) string {
 	return t.String()
 }
 
-// overPeer prints the lowest and the highest ratio of a figure to the peer's, among some of Overtime's rows.
-func overPeer(all results, figure func(*result) float64, among func(row) bool) string {
-	var ratios []float64
+// ratioTable has Overtime's CPU time and traffic as multiples of the peer's, and names the games in which it loses.
+func ratioTable(all results) string {
+	t := newTable("× Colyseus on Bun", "matches × players", "CPU, one node", "with `--data`", "three nodes",
+		"traffic")
+	var losses []string
 	for _, p := range peerLoads {
 		rows := p.rows()
-		for _, r := range rows[1:] {
-			if among(r) {
-				ratios = append(ratios, figure(all[r.name])/figure(all[rows[0].name]))
+		peer := all[rows[0].name]
+		for same := range slices.Chunk(rows[1:], len(setups)) {
+			title := p.title + ", in " + same[0].language()
+			cells, loses := []string{title, same[0].size()}, false
+			for _, r := range same {
+				ratio := all[r.name].cpuTime() / peer.cpuTime()
+				cell := number(ratio)
+				if ratio >= 1.005 { // it is printed as more than 1.00
+					cell, loses = "**"+cell+"**", true
+				}
+				cells = append(cells, all[r.name].or(cell))
+			}
+			t.add(append(cells, number(all[same[0].name].withHeaders()/peer.withHeaders()))...)
+			if loses {
+				losses = append(losses, title)
 			}
 		}
 	}
-	if slices.ContainsFunc(ratios, math.IsNaN) {
-		return "not measured"
+	if len(losses) == 0 {
+		return t.String()
 	}
-	return number(slices.Min(ratios)) + " to " + number(slices.Max(ratios)) + " times"
+	return t.String() + "\n" + wrap("Overtime takes more CPU time than Colyseus where a figure is bold: "+
+		strings.Join(losses, "; ")+".")
 }
 
-// addPeerHeadlines adds the lines of the README's table that compare all games of the rows.
-func addPeerHeadlines(t *table, all results) {
-	cpu := func(script bool, nodes int) string {
-		return overPeer(all, (*result).cpuTime, func(r row) bool { return r.script == script && r.nodes == nodes })
+func (w workload) language() string {
+	if w.script {
+		return "TypeScript"
 	}
-	t.add("CPU time against Colyseus on Bun, on one node", "Go: "+cpu(false, 1)+"; TypeScript: "+cpu(true, 1))
-	t.add("the same with failover, which Colyseus lacks", "Go: "+cpu(false, 3)+"; TypeScript: "+cpu(true, 3))
-	t.add("traffic against Colyseus, with packet headers",
-		overPeer(all, (*result).withHeaders, func(row) bool { return true }))
+	return "Go"
 }

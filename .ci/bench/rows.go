@@ -39,10 +39,15 @@ var arenaRows = []string{
 	"arena/30x16/1", "arena/30x16/3", teamsRow, "arena/100x2/1", "arena/100x2/3", duelsRow, "arena/1x1000/1",
 }
 
+// firstRows are those of the README, and the real game in TypeScript. A run for the pages completes them first.
+var firstRows = slices.Concat([]string{"arena/30x16/1", "arena/30x16/3", "failover/kill"}, rowNames(peerRows()),
+	[]string{"games/wilds/1", "games/wilds/durable", "games/wilds/3"})
+
+func isFirst(name string) bool { return slices.Contains(firstRows, name) }
+
 // pageRows are what the pages show.
-var pageRows = slices.Concat(gameRows(), rowNames(peerRows()), arenaRows, shownWorldRows(), []string{
-	"idle/3", "failover/kill", "failover/stop", webClientRow, goClientRow, predictionRow, "hits",
-})
+var pageRows = slices.Concat(firstRows, slices.DeleteFunc(slices.Concat(arenaRows, gameRows(), shownWorldRows(),
+	[]string{"idle/3", "failover/stop", webClientRow, goClientRow, predictionRow, "hits"}), isFirst))
 
 // standardRows are all rows that have a name of their own. Those that no page shows help to judge a change.
 var standardRows = slices.Concat(pageRows, tickRows(), worldRows(), coresRows(), []string{
@@ -209,6 +214,9 @@ func (w workload) size() string {
 // setup describes the nodes of a workload on one node or three.
 func (w workload) setup() string {
 	text := map[int]string{1: "one node", 3: "three nodes"}[w.nodes]
+	if w.durable {
+		text += " with `--data`"
+	}
 	if w.tls {
 		text += ", TLS"
 	}

@@ -189,6 +189,5 @@ func headlineTable(all results) string {
 	arena, kill := all["arena/30x16/1"], all["failover/kill"]
 	t.add("traffic per player, in matches of 16", arena.or(fmt.Sprintf("%.1f kB/s", arena.median("bytes")/1000)))
 	t.add("longest pause after `kill -9` of a match's node", kill.or(whole(kill.median("max"), " ms")))
-	addPeerHeadlines(t, all)
-	return t.String()
+	return t.String() + "\n" + ratioTable(all)
 }

@@ -63,6 +63,20 @@ type mapWorld struct {
 	Objects map[uint32]object `show:"all"`
 }
 
+// crowd is a world of many players, each of whom sees about a tenth of its actors.
+type crowd struct {
+	Players  []hero    `show:"near"`
+	Monsters []monster `show:"near"`
+}
+
+func (c *crowd) moving() *actors { return (*actors)(c) }
+
+func crowdGame() game.Def {
+	rules := worldRules("crowd", 500, game.Interest{Cell: 4096, Reach: 8192}, func(*crowd, *structs.Tick) {})
+	rules.Def.Seats = 200
+	return rules.Game()
+}
+
 type tileWorld struct {
 	actors `show:"all"`
 	Tiles  []uint8 `show:"all"`
@@ -73,6 +87,7 @@ func init() {
 		return func(w *listWorld, t *structs.Tick) { w.Objects = rest(w.Objects, n, t) }
 	}
 	worlds = append(worlds,
+		crowdGame(),
 		world("empty", 0, game.Interest{}, list(0)),
 		world("2k", 100, game.Interest{}, list(2000)),
 		world("20k", 100, game.Interest{}, list(20000)),
@@ -153,11 +168,19 @@ func newObject(t *structs.Tick) object {
 
 func anywhere(t *structs.Tick) int32 { return int32(t.Rand.IntN(worldSide)) }
 
-// world returns the game world-NAME. step is its part of a tick besides the actors.
-func world[S any, P interface {
+// peopled is a pointer to a state with actors.
+type peopled[S any] interface {
 	*S
 	moving() *actors
-}](name string, monsters int, near game.Interest, step func(P, *structs.Tick)) game.Def {
+}
+
+// world returns the game world-NAME. step is its part of a tick besides the actors.
+func world[S any, P peopled[S]](name string, monsters int, near game.Interest, step func(P, *structs.Tick)) game.Def {
+	return worldRules(name, monsters, near, step).Game()
+}
+
+func worldRules[S any, P peopled[S]](name string, monsters int, near game.Interest,
+	step func(P, *structs.Tick)) structs.Rules[S] {
 	rules := structs.Rules[S]{
 		Def: game.Def{Name: "world-" + name, Version: 1, Seats: 16, Exact: true, Near: near},
 		Join: func(s *S, t *structs.Tick, p game.Player) {
@@ -184,7 +207,7 @@ func world[S any, P interface {
 			}
 		}
 	}
-	return rules.Game()
+	return rules
 }
 
 func (a *actors) moving() *actors { return a }

@@ -18,8 +18,8 @@ import (
 	"github.com/overtime-server/overtime/schema"
 )
 
-// The pages of the documentation, which lie beside what they describe, are held to what there is: code is code that is compiled here, and
-// links, commands, flags, variables, make targets and tests exist.
+// These tests check the documentation against the source: its code is compiled here, and its links, commands, flags,
+// variables, make targets and tests exist.
 
 const root = "../.."
 
@@ -96,7 +96,7 @@ func isQuotation(src, lines string) bool {
 
 // checkBlocks returns what is wrong with the blocks of a page, and the languages of its quotations.
 func checkBlocks(p page) (problems, languages []string) {
-	isRecipeNext := p.name == "netcode/web/DISCORD.md" // publish.test.ts runs its first js block in a browser
+	isRecipeNext := p.name == "docs/clients/publishing.md" // publish.test.ts runs its first js block in a browser
 	for _, at := range anyBlock.FindAllStringSubmatchIndex(p.text, -1) {
 		if at[6] >= 0 {
 			if lines := p.text[at[6]:at[7]]; !shellBlock.MatchString(lines) {
@@ -221,9 +221,9 @@ func TestPageChanges(t *testing.T) {
 	}
 }
 
-// Every package that may be imported has a line in the table of ARCHITECTURE.md.
+// Every package that may be imported has a line in the table of the page on the architecture.
 func TestPackagesAreInTheArchitecture(t *testing.T) {
-	b, err := os.ReadFile(root + "/.github/ARCHITECTURE.md")
+	b, err := os.ReadFile(root + "/docs/contributing/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,9 +239,9 @@ func TestPackagesAreInTheArchitecture(t *testing.T) {
 			files = slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") })
 		}
 		rel, _ := filepath.Rel(root, p)
-		row := regexp.MustCompile(`(?m)^\| \[[\w/]+\]\(\.\./` + regexp.QuoteMeta(filepath.ToSlash(rel)) + `\) \|`)
+		row := regexp.MustCompile(`(?m)^\| \[[\w/]+\]\(\.\./\.\./` + regexp.QuoteMeta(filepath.ToSlash(rel)) + `\) \|`)
 		if len(files) > 0 && !row.Match(b) {
-			t.Errorf("the table in .github/ARCHITECTURE.md has no line for package %s: | [%[1]s](../%[1]s) | what it is for |", rel)
+			t.Errorf("docs/contributing/architecture.md lacks the line | [%[1]s](../../%[1]s) | what it is for |", rel)
 		}
 		return err
 	})
@@ -277,7 +277,7 @@ var (
 	quoted    = regexp.MustCompile(`"[^"]*"`)
 )
 
-// Every metric is in a table of cluster/METRICS.md with its labels, and no page speaks of others.
+// Every metric is in a table of docs/reference/metrics.md with its labels, and no page speaks of others.
 func TestPageMetrics(t *testing.T) {
 	metrics := map[string][]string{} // labels by name
 	err := filepath.WalkDir(root+"/cluster", func(p string, d fs.DirEntry, err error) error {
@@ -293,18 +293,18 @@ func TestPageMetrics(t *testing.T) {
 	if err != nil || len(metrics) < 50 {
 		t.Fatalf("%d metrics, error %v", len(metrics), err)
 	}
-	for _, p := range pages(t) {
-		if p.name == "cluster/METRICS.md" {
-			for name, labels := range metrics {
-				full := "`overtime_" + name
-				if len(labels) > 0 {
-					full += "{" + strings.Join(labels, ",") + "}"
-				}
-				if !strings.Contains(p.text, "\n| "+full+"` | ") {
-					t.Errorf("%s: the table lacks %s`", p.name, full)
-				}
-			}
+	const reference = "docs/reference/metrics.md"
+	tables := pagesByName(t)[reference].text
+	for name, labels := range metrics {
+		full := "`overtime_" + name
+		if len(labels) > 0 {
+			full += "{" + strings.Join(labels, ",") + "}"
 		}
+		if !strings.Contains(tables, "\n| "+full+"` | ") {
+			t.Errorf("%s: the table lacks %s`", reference, full)
+		}
+	}
+	for _, p := range pages(t) {
 		text := strings.ReplaceAll(p.text, "addons/overtime_rules", "") // a folder of Godot projects
 		for _, m := range metricUse.FindAllStringSubmatch(text, -1) {
 			labels, known := metrics[m[1]]
@@ -347,7 +347,7 @@ func flagsOf(t *testing.T, command string) (names []string) {
 func TestPageServeFlags(t *testing.T) {
 	var help bytes.Buffer
 	overtime().Run(server.Process{Stdout: &help, Stderr: io.Discard}, []string{"help", "serve"})
-	page, err := os.ReadFile("README.md")
+	page, err := os.ReadFile(root + "/docs/reference/commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -370,7 +370,7 @@ func TestPageServeFlags(t *testing.T) {
 	}
 	got, want := grouped(table, `\*\*(\w+)\*\*|(--\w[\w-]*)`), grouped(help.String(), `(?m)^(\w+):$|^  (--[\w-]+)`)
 	if len(want) == 0 || !slices.Equal(got, want) {
-		t.Errorf("the table has\n%q\nand the help has\n%q", got, want)
+		t.Errorf("docs/reference/commands.md has the flags %q\nand the help has %q", got, want)
 	}
 }
 

@@ -1,6 +1,6 @@
-// Follows game/TUTORIAL.md from an empty folder: creates, runs and builds a game, starts three nodes of it, plays in
-// three tabs, kills the match's owner and finishes the match. Every command is read from the tutorial's sh blocks. Only
-// the port numbers are replaced.
+// Follows docs/start/tutorial.md from an empty folder, in both languages: creates and changes a game, gives it saves,
+// and tests and builds it. In Go, it then starts three nodes, plays in three tabs, kills the match's owner and finishes
+// the match. Every command is read from the tutorial's sh blocks. Only the port numbers are replaced.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { after } from 'node:test';
+import test, { after, type TestContext } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
 import { repo } from '../test/repo.js';
 import { freePort, until } from './rig.js';
@@ -24,11 +24,60 @@ const COINS = 3;
 
 const home = mkdtempSync(path.join(tmpdir(), 'overtime-journey-'));
 const binary = process.env['OVERTIME_BIN'] ?? repo('bin/overtime');
-const tutorial = await withFreePorts(readFileSync(repo('game/TUTORIAL.md'), 'utf8'));
-const unusedCommands = new Set(commandsIn(tutorial));
+const tutorial = await withFreePorts(readFileSync(repo('docs/start/tutorial.md'), 'utf8'));
+let unusedCommands = new Set<string>();
 const children: Child[] = [];
 let cwd = home;
 let browser: Browser | undefined;
+
+/** The file, the code to find, and what replaces it. */
+type Edit = [file: string, from: string, to: string];
+
+interface Language {
+  /** As the tutorial labels its blocks. */
+  readonly name: string;
+  readonly extension: string;
+  readonly shuffles: Edit[];
+  readonly saves: Edit[];
+}
+
+/** Adds a line below some code. */
+const below = (file: string, code: string, line: string): Edit => [file, code, `${code}\n${line}`];
+
+const TYPESCRIPT: Language = {
+  name: 'TypeScript',
+  extension: 'ts',
+  shuffles: [
+    below('game.ts', "struct('Player', {", "shuffles: int32.show('all'),"),
+    below('game.ts', 'p.points--;', 'p.shuffles++;'),
+  ],
+  saves: [
+    below('game.ts', 'import {', 'playerSave,'),
+    below('game.ts', "from 'overtime/game';", "import { Career } from './career.ts';"),
+    below('game.ts', "struct('Player', {", "career: Career.show('all'),"),
+    below('game.ts', 'version: 1,', 'saves: true,'),
+    below('game.ts', 'renames: true },', 'handlers: [playerSave(Career)],'),
+    below('game.ts', 'p.points += before - m.coins.length;', 'p.career.coins += before - m.coins.length;'),
+  ],
+};
+
+const GO: Language = {
+  name: 'Go',
+  extension: 'go',
+  shuffles: [
+    below('game.go', 'type Player struct {', 'Shuffles int32 `show:"all"`'),
+    below('game.go', 'p.Points--', 'p.Shuffles++'),
+  ],
+  saves: [
+    below('main.go', '"embed"', '_ "modernc.org/sqlite"'),
+    below('game.go', 'type Player struct {', 'Career Career `show:"all"`'),
+    below('game.go', 'Version: 1,', 'Saves: true,'),
+    below('game.go', 'Renames: true},', 'Handlers: []structs.Handler[Match]{structs.PlayerSave((*Match).career)},'),
+    below('game.go', 'p.Points += int32(before - len(m.Coins))', 'p.Career.Coins += int32(before - len(m.Coins))'),
+  ],
+};
+
+let language = GO;
 
 interface Child {
   readonly command: string;
@@ -57,9 +106,11 @@ async function isFree(port: number): Promise<boolean> {
   return free;
 }
 
+/** Returns the commands of the blocks that have no label, or that of the language. */
 function commandsIn(text: string): string[] {
-  const blocks = [...text.matchAll(/^```sh\n(.*?)^```/gms)];
-  return blocks.flatMap((block) => block[1]!.replaceAll('\\\n', '').trim().split('\n'));
+  const blocks = [...text.matchAll(/^(?:\*\*(\w+)\*\*:\n\n)?```sh\n(.*?)^```/gms)];
+  return blocks.filter(([, label]) => label === undefined || label === language.name)
+    .flatMap((block) => block[2]!.replaceAll('\\\n', '').trim().split('\n'));
 }
 
 function section(title: string): { text: string; commands: string[] } {
@@ -165,17 +216,29 @@ function change(title: string, file: string, from: string, to: string): void {
 
 function addToTheState(): void {
   const title = 'Add to the state';
-  change(title, 'game.go', 'type Player struct {', 'type Player struct {\nShuffles int32 `show:"all"`');
-  change(title, 'game.go', 'p.Points--', 'p.Points--\np.Shuffles++');
+  for (const edit of language.shuffles) change(title, ...edit);
   change(title, 'page/game.js', '${player.points}', '${player.points} (${player.shuffles} shuffles)');
 }
 
-async function develop(): Promise<void> {
+async function startDev(): Promise<{ dev: Child; url: string }> {
   const { text, commands } = section('Play it and change it');
   const url = /http:\S+\d/.exec(text)![0];
   const dev = start(commands[0]!, { OVERTIME_LISTEN: new URL(url).host });
   await until('the first build', () => dev.output.includes('playing, ') || dev.process.exitCode !== null, BUILD_MS);
-  change('Play it and change it', 'game.go', 'goal = 20', 'goal = 1000');
+  assert.equal(dev.process.exitCode, null, dev.output);
+  return { dev, url };
+}
+
+async function stopDev(dev: Child): Promise<void> {
+  dev.process.kill(language === GO ? 'SIGINT' : 'SIGTERM');
+  await dev.exit;
+  if (language === GO) assert.equal(dev.process.exitCode, 0); // in TypeScript, the process is npm
+}
+
+async function develop(): Promise<void> {
+  const logic = `game.${language.extension}`;
+  const { dev, url } = await startDev();
+  change('Play it and change it', logic, 'goal = 20', 'goal = 1000');
   await until('the new goal', () => dev.output.includes('reloaded, '), BUILD_MS);
   const tab = await open(url);
   const position = () => tab.page.locator('.player.me').getAttribute('transform');
@@ -200,10 +263,31 @@ async function develop(): Promise<void> {
     return tab.page.locator('#scores .mine', { hasText: /\([1-9]\d* shuffles\)/ }).count();
   }, PLAY_MS);
   await tab.page.context().close();
-  dev.process.kill('SIGINT');
-  await dev.exit;
-  assert.equal(dev.process.exitCode, 0);
-  change('Play it and change it', 'game.go', 'goal = 1000', 'goal = 20');
+  await stopDev(dev);
+  change('Play it and change it', logic, 'goal = 1000', 'goal = 20');
+}
+
+async function saveProgress(): Promise<void> {
+  const title = 'Save progress';
+  const code = section(title).text.split(`\`\`\`${language.extension}\n`)[1]!.split('```')[0]!;
+  writeFileSync(path.join(cwd, `career.${language.extension}`), code);
+  for (const edit of language.saves) change(title, ...edit);
+  change(title, 'page/game.js', 'shuffles)', 'shuffles), ${player.career.coins} coins');
+
+  const first = await startDev();
+  const tab = await open(first.url);
+  const { page } = tab;
+  const coins = async () => Number(/(\d+) coins/.exec((await page.locator('#scores .mine').textContent())!)![1]);
+  await collect(tab, GOAL); // until somebody wins, after which nothing on screen is predicted
+  await page.locator('#again').waitFor();
+  const collected = await until('the final score', async () => (await coins()) === (await points(tab)) && coins());
+  await stopDev(first.dev);
+
+  const second = await startDev();
+  await page.reload();
+  await until('the saved coins in a new match', async () => (await coins()) - (await points(tab)) === collected);
+  await page.context().close();
+  await stopDev(second.dev);
 }
 
 interface Match {
@@ -270,15 +354,25 @@ async function playThroughAFailover(): Promise<void> {
   });
 }
 
-test('the tutorial leads from an empty folder to a match that survives its node', async (t) => {
+/** Follows the tutorial up to the built game, and then runs the rest. */
+async function follow(t: TestContext, chosen: Language, rest?: () => Promise<void>): Promise<void> {
+  language = chosen;
+  cwd = mkdtempSync(path.join(home, `${language.extension}-`));
+  unusedCommands = new Set(commandsIn(rest ? tutorial : tutorial.split('## Run three nodes')[0]!));
   try {
     for (const command of section('Create a game').commands) await run(command);
     await develop();
+    await saveProgress();
     for (const command of [...section('Test it').commands, ...section('Build it').commands]) await run(command);
-    await playThroughAFailover();
+    await rest?.();
     assert.deepEqual([...unusedCommands], [], 'commands of the tutorial that were not run');
   } catch (error) {
     for (const child of children) t.diagnostic(`$ ${child.command}\n${child.output}`);
     throw error;
   }
-});
+}
+
+test('the tutorial in TypeScript leads from an empty folder to a built game with saves', (t) => follow(t, TYPESCRIPT));
+
+test('the tutorial in Go leads from an empty folder to a match that survives its node',
+  (t) => follow(t, GO, playThroughAFailover));

@@ -23,7 +23,7 @@ try {
   }
   await page.getByRole('region', { name: 'Server' }).getByText('Face').waitFor();
   await page.getByRole('heading', { name: 'Playground' }).click();
-  await page.screenshot({ path: repo('game/playground.png') });
+  await page.screenshot({ path: repo('docs/start/playground.png') });
 } finally {
   await browser.close();
   await project.remove();

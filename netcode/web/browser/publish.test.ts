@@ -1,4 +1,4 @@
-// The default template, changed as DISCORD.md says, on three nodes: on itch.io and as a Discord Activity. Both are
+// The default template, changed as the manual says, on three nodes: on itch.io and as a Discord Activity. Both are
 // mocks, and the browser blocks storage. It needs the npm registry, for Discord's SDK.
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
@@ -27,9 +27,11 @@ const balance = () => alive()[turn++ % alive().length]!.ports.listen;
 const internet = new Internet();
 const discord = new Discord(internet, 'play.example.com', balance);
 
-/** Returns the code block of a language in the manual. */
+/** Returns the code block of a language in the manual's section on Discord. */
 function recipe(language: string): string {
-  return readFileSync(repo('netcode/web/DISCORD.md'), 'utf8').split(`\`\`\`${language}\n`)[1]!.split('```')[0]!;
+  const page = readFileSync(repo('docs/clients/publishing.md'), 'utf8');
+  const section = page.split('## Publish as a Discord Activity')[1]!;
+  return section.split(`\`\`\`${language}\n`)[1]!.split('```')[0]!;
 }
 
 function edit(name: string, ...changes: [string | RegExp, string][]): void {

@@ -37,7 +37,7 @@ help:
 
 # ---- Build and run
 
-.PHONY: build run ranked thousand demo rules script-module npm bundle generate site site-preview picture clean
+.PHONY: build run ranked thousand demo rules script-module npm bundle generate site docs picture clean
 
 # With fewer garbage collections, the compiler takes a tenth less time.
 ## Build bin/overtime (needs only Go)
@@ -104,8 +104,8 @@ site: .ci/site/node_modules/.package-lock.json
 	go run ./cmd/overtime zip $(TEMPLATE) --page $(TEMPLATE)/page --out bin/site-game.zip
 	cd .ci/site && node_modules/.bin/tsc && node_modules/.bin/vitepress build
 
-## Build the manual as a site, and serve it on http://127.0.0.1:4173
-site-preview: site
+## Show the manual as a site, with search, on http://127.0.0.1:4173 (needs Node.js)
+docs: site
 	cd .ci/site && node_modules/.bin/vite preview --host 127.0.0.1 --outDir ../../bin/site --base "$(or $(SITE_BASE),/)"
 
 # Update the screenshots of the web client and the admin console

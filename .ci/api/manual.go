@@ -9,7 +9,7 @@ import (
 
 // manualIndex says, below goHeading, which Go packages and names are promised.
 const (
-	manualIndex = ".github/MANUAL.md"
+	manualIndex = "docs/README.md"
 	goHeading   = "\n## Go packages\n"
 )
 

@@ -116,6 +116,9 @@ func TestNewFromAClone(t *testing.T) {
 	if mod := readFile(t, game, "go.mod"); !strings.Contains(mod, " => ./third_party/overtime\n") {
 		t.Errorf("go.mod:\n%s", mod)
 	}
+	if !isDir(filepath.Join(game, starter.CopyDir, "docs")) {
+		t.Error("the copy of Overtime lacks the manual, to which AGENTS.md points")
+	}
 	sh.run(game, "go", "list", "-deps", "-test", "./...", "tool") // fails if a package or an embedded file is missing
 	for _, module := range []string{"github.com/mattn/go-isatty ", "github.com/ncruces/go-strftime "} {
 		if !strings.Contains(readFile(t, game, "go.mod"), module) {

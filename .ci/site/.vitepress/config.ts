@@ -48,7 +48,7 @@ function diagram(source: string): string {
 
 export default defineConfig({
   title: 'Overtime',
-  description: 'An authoritative multiplayer game server in Go, whose matches outlive their servers.',
+  description: 'A multiplayer game server for TypeScript and Go, on which deploys and crashes end no match.',
   srcDir,
   outDir: `${root}/bin/site`,
   base,
@@ -60,10 +60,9 @@ export default defineConfig({
   themeConfig: {
     sidebar,
     nav: [
-      { text: 'Tutorial', link: route('game/TUTORIAL.md') },
+      { text: 'Tutorial', link: route('docs/start/tutorial.md') },
       { text: 'Manual', link: route(MANUAL) },
-      { text: 'Go reference', link: 'https://pkg.go.dev/github.com/overtime-server/overtime' },
-      { text: 'Changelog', link: route('.github/CHANGELOG.md') },
+      { text: 'Changelog', link: route('docs/changelog.md') },
       { text: 'GitHub', link: REPOSITORY },
     ],
     outline: [2, 3],

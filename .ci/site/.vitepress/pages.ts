@@ -6,37 +6,34 @@ import { withGame } from './game';
 export const REPOSITORY = 'https://github.com/overtime-server/overtime';
 
 /** The manual's index. */
-export const MANUAL = '.github/MANUAL.md';
+export const MANUAL = 'docs/README.md';
+
+/** The first line of a page, in place of which the site has its sidebar. */
+const LINK_TO_INDEX = /^\[← Manual\]\(.*\)\n\n/;
 
 /** One section of the index. Its files are relative to the repository. */
 export interface Part {
   title: string;
-  links: { text: string; file: string; isReference: boolean }[];
+  links: { text: string; file: string }[];
 }
 
-/** Returns the pages of the index, each once. A part has its guides first, and then the references beside them. */
+/** Returns the pages of the index, each of which begins an item of a list. */
 export function contents(root: string): Part[] {
-  const seen = new Set<string>();
-  const parts = readFileSync(path.join(root, MANUAL), 'utf8').split(/^## /m).slice(1).map((section) => {
-    // A page begins an item of a list, or is a cell of a table, whose last column has the references.
-    const links = [...section.matchAll(/(?:^- |^\d+\. |\| )\[([^\]]+)\]\(([^)#]+)[^)]*\)( \|$)?/gm)]
-      .map(([, text = '', link = '', isLast]) => ({
-        text,
-        file: path.join(path.dirname(MANUAL), link),
-        isReference: isLast !== undefined,
-      }))
-      .sort((a, b) => Number(a.isReference) - Number(b.isReference))
-      .filter(({ file }) => !seen.has(file) && seen.add(file));
-    return { title: section.slice(0, section.indexOf('\n')), links };
-  });
-  if (seen.size === 0) throw new Error(`${MANUAL} lists no pages`);
-  return parts.filter((part) => part.links.length > 0);
+  const sections = readFileSync(path.join(root, MANUAL), 'utf8').split(/^## /m).slice(1);
+  const parts = sections.map((section) => ({
+    title: section.slice(0, section.indexOf('\n')),
+    links: [...section.matchAll(/^- \[([^\]]+)\]\(([^)#]+)\)/gm)]
+      .map(([, text = '', link = '']) => ({ text, file: path.join(path.dirname(MANUAL), link) })),
+  })).filter((part) => part.links.length > 0);
+  if (parts.length === 0) throw new Error(`${MANUAL} lists no pages`);
+  return parts;
 }
 
-/** Returns a page's name in the site: game/STATE.md is game/state.md, and game/README.md is game.md. */
+/** Returns a page's name in the site: docs/logic/state.md is logic/state.md, and schema/README.md is schema.md. */
 export function siteName(file: string): string {
   if (file === 'README.md') return 'index.md';
-  return file.replace(/^\.github\//, '').replace('/README.md', '.md').toLowerCase().replaceAll('_', '-');
+  if (file === MANUAL) return 'manual.md';
+  return file.replace(/^(docs|\.github)\//, '').replace('/README.md', '.md').toLowerCase();
 }
 
 /** Writes the README, the index and all its pages to the folder out, which is emptied first. */
@@ -64,7 +61,7 @@ export function copyPages(root: string, out: string, parts: Part[]): void {
   };
 
   for (const file of files) {
-    const source = readFileSync(path.join(root, file), 'utf8');
+    const source = readFileSync(path.join(root, file), 'utf8').replace(LINK_TO_INDEX, '');
     const text = source.replace(
       /```[^]*?```|`[^`]*`|(\]\(|<img src=")([^)"\s]+)/g, // code is matched only to skip it
       (match, before?: string, link?: string) => (link === undefined ? match : before + resolve(file, link)),

@@ -146,6 +146,7 @@ test('npm creates a game that passes its test and runs', async (t) => {
   assert.match(refusal, new RegExp(`exit code 2\n.*${PROGRAM}.* is not installed`));
   await run(game, /^ +(npm install .*)$/m.exec(refusal)![1]!);
 
+  assert.ok(existsSync(path.join(game, 'node_modules/overtime/docs/README.md')));
   await run(game, 'npm test');
   assert.equal(await serve(t, game, 'node_modules/.bin/overtime dev', play), 0);
 

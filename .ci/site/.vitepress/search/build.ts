@@ -6,9 +6,9 @@ import { MANUAL, type Part, siteName } from '../pages';
 import { INDEX } from './words';
 
 /** Returns the factor of a page's scores: guides come before the reference, and both before all other pages. */
-function weight(part: string, { file, isReference }: Part['links'][number]): number {
-  if (part === 'Contribute' || /(CHANGELOG|BENCHMARKS)\.md$/.test(file)) return 0.6;
-  return isReference || part === 'Further reference' || part === 'Write a client' ? 0.8 : 1;
+function weight(file: string): number {
+  if (/^(\.github|docs\/contributing)\/|\/(changelog|benchmarks)\.md$/.test(file)) return 0.6;
+  return file.startsWith('docs/reference/') || !file.startsWith('docs/') ? 0.8 : 1;
 }
 
 /**
@@ -19,8 +19,8 @@ export function indexOptions(parts: Part[], base: string): Partial<Options> {
   const pages = new Map<string, Record<string, unknown>>([[base, { source: 'README.md', weight: 1 }]]);
   const url = (file: string): string => base + siteName(file).replace(/\.md$/, '.html');
   pages.set(url(MANUAL), { source: MANUAL, weight: 0.3 }); // it names every topic, and answers nothing
-  for (const { title, links } of parts) {
-    for (const link of links) pages.set(url(link.file), { source: link.file, weight: weight(title, link) });
+  for (const { file } of parts.flatMap((part) => part.links)) {
+    pages.set(url(file), { source: file, weight: weight(file) });
   }
   return {
     ...INDEX,

@@ -134,6 +134,11 @@ func (p Packer) main(ctx context.Context) (files, error) {
 		return nil, err
 	}
 	maps.Copy(f, chart)
+	pages, err := p.manual()
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(f, pages)
 	f["overtime-predict.wasm"], err = p.compile(ctx, "the prediction module", Platform{"wasip1", "wasm"},
 		"-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "./game/script/internal/predictor")
 	if err == nil {

@@ -194,8 +194,11 @@ func (g *Game) Write() error {
 		}
 	}
 	if g.Copy {
-		for _, name := range []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum",
-			"LICENSE"} {
+		parts := []string{"bots", "cluster", "cmd", "game", "netcode", "schema", "go.mod", "go.sum", "LICENSE"}
+		if _, err := os.Stat(filepath.Join(g.Source, npm.ManualDir)); err == nil { // earlier releases have none
+			parts = append(parts, npm.ManualDir)
+		}
+		for _, name := range parts {
 			if err := g.copy(name, path.Join(CopyDir, name)); err != nil {
 				return err
 			}

@@ -69,7 +69,7 @@ async function cluster(program) {
 /** Lets viewers follow the overview through nginx, as the manual configures it. */
 async function watch(c, viewers, signal) {
   const [address, prefix] = [await freeAddress(), fs.mkdtempSync(`${folder}/nginx-`)];
-  const site = /```nginx\n([^`]*)/.exec(fs.readFileSync(`${root}/cluster/REPLAYS.md`, 'utf8'))[1]
+  const site = /```nginx\n([^`]*)/.exec(fs.readFileSync(`${root}/docs/players/spectators.md`, 'utf8'))[1]
     .replace('/var/cache/nginx', prefix)
     .replace('listen 80', `listen ${address}`)
     .replace('127.0.0.1:8080', c.nodes[0].listen);

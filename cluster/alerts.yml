@@ -1,4 +1,5 @@
-# Alert rules for Prometheus: name this file under rule_files. Each description says what to do; OPERATE.md beside it says more.
+# Alert rules for Prometheus: name this file under rule_files. Each description says what to do;
+# docs/operations/monitoring.md says more.
 groups:
   - name: overtime
     rules:

@@ -59,8 +59,9 @@ type Config struct {
 	// ReadKeyFile names a file with the read-only admin key, as an alternative to AdminReadKey. Node.Reload reloads it.
 	ReadKeyFile string
 
-	// Operators names a file with the people who may use the admin API, and their roles; see admin/OPERATORS.md. The
-	// node follows its changes. With it, nobody gets in without a key or a sign-in proxy's token.
+	// Operators names a file with the people who may use the admin API, and their roles; see
+	// docs/players/moderation.md. The node follows its changes. With it, nobody gets in without a key or a sign-in
+	// proxy's token.
 	Operators string
 
 	// Public is the HOST:PORT or URL at which clients reach the player listener. By default, it is derived from each
@@ -120,7 +121,7 @@ type Config struct {
 	Data string
 
 	// Durable saves running matches in Data, which it requires, so that they survive a restart and can sleep. See
-	// DURABLE.md.
+	// docs/operations/one-server.md.
 	Durable bool
 
 	// SecretFile names a file with the signing keys, one base64-encoded 32-byte key per line. The first key
@@ -143,8 +144,8 @@ type Config struct {
 	// ReplayMaxAge is the age at which a replay is deleted, unless a report holds it. The default is 7 days.
 	ReplayMaxAge time.Duration
 
-	// Queues names a file with the configuration of the matchmaking queues; see MATCHMAKING.md. Without it, every
-	// queue has the default configuration.
+	// Queues names a file with the configuration of the matchmaking queues; see docs/players/matchmaking.md. Without
+	// it, every queue has the default configuration.
 	Queues string
 
 	// NoGuests refuses guests, so that players must sign in or have a token from the game's backend.
@@ -154,14 +155,16 @@ type Config struct {
 	Webhook Webhook
 
 	// Rooms is the share of MaxMatches that players may create as rooms. The default is 0.5, and a negative value
-	// disables rooms. See ROOMS.md.
+	// disables rooms. See docs/players/rooms.md.
 	Rooms float64
 
-	// Players names an optional file with the queues and sign-in providers that players may use. See SIGNIN.md.
+	// Players names an optional file with the queues and sign-in providers that players may use. See
+	// docs/players/sign-in.md.
 	Players string
 
 	// UnpolledTickets lets a player's ticket be matched for 40 s after its creation or last poll, as scripts need that
-	// drive several players in turn. Real players then get opponents who have gone offline. See ROOMS_REFERENCE.md.
+	// drive several players in turn. Real players then get opponents who have gone offline. See
+	// docs/players/matchmaking.md.
 	UnpolledTickets bool
 
 	// SignIn holds additional sign-in providers, by name.
@@ -173,7 +176,8 @@ type Config struct {
 
 	// Store is the database for players' progress: a postgres:// URL, the path of an SQLite file, or "off". The program
 	// must import the driver, and a cluster requires PostgreSQL. On a single node that has the SQLite driver, the
-	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See DATABASE.md.
+	// default is players.db in Data. A cluster also keeps its worlds and sleeping matches there. See
+	// docs/operations/database.md.
 	//
 	// A node that lacks the store or the data folder for anything that is declared, such as Def.Saves, does not start
 	// unless Store is "off".
@@ -261,7 +265,8 @@ type Config struct {
 	ConfirmFormat int
 
 	// GuestExpiry makes the node delete the data of guests who have not played for so long, which also calls OnDelete.
-	// It must be at least 24 hours. By default, guests are kept for ever. cluster/SUPPORT.md lists who is spared.
+	// It must be at least 24 hours. By default, guests are kept for ever. docs/players/moderation.md lists who is
+	// spared.
 	GuestExpiry time.Duration
 
 	// History is how far back each world keeps earlier states, which an operator can restore. The default is 7

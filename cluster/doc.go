@@ -21,8 +21,8 @@
 // survive a restart. Config.Store is the database for players' progress and, in a cluster, for worlds and sleeping
 // matches.
 //
-// Package [github.com/overtime-server/overtime/cluster/admin] documents the admin API. [ARCHITECTURE.md] describes the
+// Package [github.com/overtime-server/overtime/cluster/admin] documents the admin API. [Architecture] describes the
 // internal packages, and what happens when a node fails.
 //
-// [ARCHITECTURE.md]: https://github.com/overtime-server/overtime/blob/main/.github/ARCHITECTURE.md#data-flows
+// [Architecture]: https://github.com/overtime-server/overtime/blob/main/docs/contributing/architecture.md#data-flows
 package cluster

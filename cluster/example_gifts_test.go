@@ -17,7 +17,7 @@ func (m *Market) leave(_ *structs.Tick, player uint32) {
 	m.Traders = slices.DeleteFunc(m.Traders, func(x Trader) bool { return x.Number == player })
 }
 
-// A player brings their basket from one match to the next. See PROGRESS.md.
+// A player brings their basket from one match to the next. See docs/persistence/saves.md.
 func Example_playerSave() {
 	def := structs.Rules[Market]{
 		Def:      game.Def{Name: "market", Version: 1, Saves: true},
@@ -38,7 +38,7 @@ func Example_playerSave() {
 	// Output: apples: 7
 }
 
-// Ada gives an apple to Bob, who is in another match. See game/GRANTS.md.
+// Ada gives an apple to Bob, who is in another match. See docs/persistence/grants.md.
 func Example_gift() {
 	def := structs.Rules[Market]{
 		Def:      game.Def{Name: "market", Version: 1, Saves: true},

@@ -92,7 +92,7 @@ func (l *lunger) Frame(c *client.Client, _ uint32) {
 	l.sent = l.sent || c.Command([]byte("hit")) == nil
 }
 
-// Two new players meet in a ranked queue, and Ada wins. See RATINGS.md.
+// Two new players meet in a ranked queue, and Ada wins. See docs/players/ratings.md.
 func Example_ratings() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

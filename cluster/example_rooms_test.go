@@ -59,7 +59,7 @@ func rooms(node *cluster.Node) http.Handler {
 	return mux
 }
 
-// A server with a route of its own that admits players. Rooms with codes are also built in: see ROOMS.md.
+// A server with a route of its own that admits players. Rooms with codes are also built in: see docs/players/rooms.md.
 func Example_rooms() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()

@@ -198,7 +198,8 @@ func (b *buyer) Message(c *client.Client, _ uint8, data []byte) {
 	}
 }
 
-// A game that charges for purchases in an SQL database, and gets texts from an HTTP service. See game/CALLS.md.
+// A game that charges for purchases in an SQL database, and gets texts from an HTTP service. See
+// docs/logic/services.md.
 func Example_services() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

@@ -22,8 +22,8 @@ func Give[T any](ctx context.Context, n *Node, g structs.Grant[T], player string
 }
 
 // Give sends a grant to a player, wherever they are or whenever they return, and returns once the store has it; see
-// game/GRANTS.md. key is an idempotency key of 1 to 255 bytes, such as [Call.Key] or the id of a payment. All players
-// and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more. That
+// docs/persistence/grants.md. key is an idempotency key of 1 to 255 bytes, such as [Call.Key] or the id of a payment.
+// All players and the admin API share these keys. For 90 days, a repeat with the same key gives nothing more. That
 // includes a repeat with other data by another version of the game.
 //
 // While the store is unreachable, Give keeps trying until ctx ends or the node stops. In a [Service], it outlasts the

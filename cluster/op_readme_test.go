@@ -19,7 +19,7 @@ import (
 // readmeCurls returns the examples of the page on the admin API, as printed.
 func readmeCurls(t *testing.T) (list []string) {
 	t.Helper()
-	b, err := os.ReadFile("admin/README.md")
+	b, err := os.ReadFile("../docs/reference/admin-api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func startWithWorlds(t *testing.T, store string) *cluster.Node {
 
 func TestReadmeListsEveryProblem(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("admin/README.md")
+	page, err := os.ReadFile("../docs/reference/admin-api.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// A Service is a function that game logic can call; see game/CALLS.md. [Serve] creates one for a game built with
-// package structs.
+// A Service is a function that game logic can call; see docs/logic/services.md. [Serve] creates one for a game built
+// with package structs.
 type Service struct {
 	// Name is the name in game.Def.Services.
 	Name string

@@ -21,9 +21,9 @@ func Publish[T any](ctx context.Context, n *Node, topic structs.Topic[T], key st
 	return n.Publish(ctx, p)
 }
 
-// Publish sends a publication to the matches of the whole cluster that hear its key; see game/TOPICS.md. It returns at
-// once, and does not say whether any match gets it. It wakes none. Publications that one node sends to a key arrive in
-// their order, each at most once.
+// Publish sends a publication to the matches of the whole cluster that hear its key; see docs/logic/topics.md. It
+// returns at once, and does not say whether any match gets it. It wakes none. Publications that one node sends to a key
+// arrive in their order, each at most once.
 //
 // After an error, nothing has been sent. That is the error of ctx if it has ended, and otherwise wraps
 // [game.ErrCallRefused] and names the cause: the publication is invalid or too large (admin.ErrInvalid), the node has

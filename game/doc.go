@@ -19,9 +19,10 @@
 //   - not depend on the iteration order of a map;
 //   - not use files, the network, goroutines or mutable global variables. [Tick.Call] reaches code that does.
 //
-// A game that follows these rules sets Def.Exact. The state may contain floating-point numbers; game/PHYSICS.md in the
-// manual explains when their results can differ between machines. [SinFloat], [CosFloat] and [Atan2Float] give the
-// same results everywhere, unlike those of package math. So do [Sin], [Cos], [Atan2] and [Sqrt], which use integers.
+// A game that follows these rules sets Def.Exact. The state may contain floating-point numbers; docs/logic/physics.md
+// in the manual explains when their results can differ between machines. [SinFloat], [CosFloat] and [Atan2Float] give
+// the same results everywhere, unlike those of package math. So do [Sin], [Cos], [Atan2] and [Sqrt], which use
+// integers.
 //
 // # State synchronization
 //

@@ -30,7 +30,7 @@
 // # Packet loss
 //
 // A client that detects stalls opens redundant connections, which carry copies of the messages of its main connection
-// (redundant.go, LOSS.md).
+// (redundant.go, docs/reference/clients.md).
 //
 // # Matches on other nodes
 //

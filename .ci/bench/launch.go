@@ -20,7 +20,7 @@ import (
 
 const (
 	launchPlot = "launch.svg"
-	shownCurve = "light/3" // on cluster/SIZING.md
+	shownCurve = "light/3" // on docs/operations/capacity.md
 	allCurves  = "light/1,light/3,heavy/1,heavy/3"
 	allLoads   = "0.5,1,2,5,10"
 )

@@ -1,7 +1,7 @@
 //go:build linux
 
-// Bench measures Overtime, records the figures in figures.json, and fills bots/BENCHMARKS.md, cluster/SIZING.md and
-// README.md from them. The first of these pages describes the method and the settings. Run it with make benchmarks.
+// Bench measures Overtime, records the figures in figures.json, and fills the marked regions of the manual and the
+// README from them. Run it with make benchmarks; docs/contributing/benchmarks.md describes the settings.
 package main
 
 import (

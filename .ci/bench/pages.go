@@ -12,10 +12,10 @@ import (
 
 const (
 	figuresFile    = ".ci/bench/figures.json"
-	benchmarksPage = "bots/BENCHMARKS.md"
-	sizingPage     = "cluster/SIZING.md"
+	benchmarksPage = "docs/reference/benchmarks.md"
+	sizingPage     = "docs/operations/capacity.md"
 	readmePage     = "README.md"
-	plotFile       = "cluster/" + launchPlot
+	plotFile       = "docs/operations/" + launchPlot
 )
 
 var pages = []string{benchmarksPage, sizingPage, readmePage}

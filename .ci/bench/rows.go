@@ -29,7 +29,7 @@ func rowNames(rows []row) (all []string) {
 	return all
 }
 
-// The two rows from which cluster/SIZING.md is computed.
+// The two rows from which docs/operations/capacity.md is computed.
 const (
 	teamsRow = "arena/30x16/3/tls"
 	duelsRow = "arena/100x2/3/tls"

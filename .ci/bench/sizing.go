@@ -7,12 +7,12 @@ import (
 	"math"
 )
 
-// This file computes the tables of cluster/SIZING.md, which also states the assumptions below.
+// This file computes the tables of docs/operations/capacity.md, which also states the assumptions below.
 
 const (
-	admittedShare = 0.9  // of a node's CPU time, up to which it starts matches; see cluster/CAPACITY.md
+	admittedShare = 0.9  // of a node's CPU time, up to which it starts matches; see docs/operations/capacity.md
 	memoryShare   = 0.7  // likewise of its memory
-	mostMatches   = 1000 // that a node takes by default for each core, and for each GiB; see cluster/LIMITS.md
+	mostMatches   = 1000 // that a node takes by default for each core, and for each GiB; see docs/reference/limits.md
 	headerBytes   = 52   // of TCP with timestamps and IPv4, for each frame
 )
 

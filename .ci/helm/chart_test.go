@@ -164,7 +164,7 @@ func write(t *testing.T, name string, data []byte) string {
 // manualValues writes the values file that the manual prints.
 func manualValues(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../cluster/CONTAINERS.md")
+	page, err := os.ReadFile("../../docs/operations/containers.md")
 	block := regexp.MustCompile("(?s)```yaml\n(image:.*?)```").FindSubmatch(page)
 	if err != nil || block == nil {
 		t.Fatalf("the manual has no values file: %v", err)

@@ -71,10 +71,10 @@ func addPackageWithInstallScript(t *testing.T, dir string) {
 		`echo "import 'native';" >>server.ts`)
 }
 
-// printed returns the first group of a pattern in a page of the manual.
+// printed returns the first group of a pattern in a page on operations.
 func printed(t *testing.T, page, pattern string) string {
 	t.Helper()
-	text, err := os.ReadFile("../../cluster/" + page)
+	text, err := os.ReadFile("../../docs/operations/" + page)
 	check(t, err)
 	found := regexp.MustCompile(pattern).FindSubmatch(text)
 	if found == nil {
@@ -106,10 +106,10 @@ func withCompose(t *testing.T, g game) {
 			Environment    map[string]string
 		}
 	}
-	check(t, yaml.Unmarshal([]byte(printed(t, "CONTAINERS.md", "(?s)```yaml\n(x-node:.*?)```")), &file))
+	check(t, yaml.Unmarshal([]byte(printed(t, "containers.md", "(?s)```yaml\n(x-node:.*?)```")), &file))
 	project := t.TempDir()
-	shell(t, project, printed(t, "CONTAINERS.md", `(?m)^(\(umask .* > secret\))$`))
-	owner := userOf(t, printed(t, "CONTAINERS.md", `(?m)^sudo chown (\S+) secret +# .* `+g.language+`$`))
+	shell(t, project, printed(t, "containers.md", `(?m)^(\(umask .* > secret\))$`))
+	owner := userOf(t, printed(t, "containers.md", `(?m)^sudo chown (\S+) secret +# .* `+g.language+`$`))
 	check(t, os.Chown(filepath.Join(project, "secret"), local(owner), -1))
 	names := slices.Sorted(maps.Keys(file.Services))
 	var all []*host
@@ -149,7 +149,7 @@ func newService(t *testing.T, all []*host) string {
 func withHelm(t *testing.T, g game) {
 	all := []*host{newHost(t), newHost(t), newHost(t)}
 	service := newService(t, all)
-	assignment := printed(t, "CONTAINERS.md", `(?m)^(chart=.*) # .* `+g.language+`$`)
+	assignment := printed(t, "containers.md", `(?m)^(chart=.*) # .* `+g.language+`$`)
 	own := shell(t, g.source, assignment+`; cd "$chart"; pwd`)
 	objects := renderChart(t, strings.TrimSpace(own), "-f", manualValues(t), "--set", "publicURL="+service)
 	pod := objects["StatefulSet mygame"].Spec.Template.Spec
@@ -182,13 +182,13 @@ func withSystemd(t *testing.T, g game) {
 	install := func(version string) {
 		steps := "install " + g.image.root + g.image.entrypoint[0] + " " + root + "/usr/local/bin"
 		if g.language == "TypeScript" {
-			steps = below(root, printed(t, "README.md", `(?m)^( +sudo cp .*\n +sudo ln .*)$`))
+			steps = below(root, printed(t, "one-server.md", `(?m)^( +sudo cp .*\n +sudo ln .*)$`))
 		}
 		shell(t, g.source, strings.NewReplacer("sudo ", "", "mygame-1", "mygame-"+version).Replace(steps))
 	}
 	install("1")
-	line := strings.Fields(below(root, printed(t, "README.md", `(?m)^ExecStart=(.*)$`)))
-	env := strings.Fields(below(root, printed(t, "README.md", `(?m)^Environment=(.*)$`)))
+	line := strings.Fields(below(root, printed(t, "one-server.md", `(?m)^ExecStart=(.*)$`)))
+	env := strings.Fields(below(root, printed(t, "one-server.md", `(?m)^Environment=(.*)$`)))
 	h.command = func() *exec.Cmd {
 		c := exec.Command(line[0], line[1:]...)
 		c.Dir, c.Env = "/", slices.Concat(env, h.env, []string{"PATH=" + nodeFolder(t)})

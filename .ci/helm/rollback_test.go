@@ -95,7 +95,7 @@ func (r release) convert(pods string) {
 
 func (r release) followManual() {
 	r.t.Helper()
-	page, err := os.ReadFile("../../cluster/CONTAINERS.md")
+	page, err := os.ReadFile("../../docs/operations/containers.md")
 	step := regexp.MustCompile("(?s)### Roll back with autoscaling.*?```sh\n(.*?)```").FindSubmatch(page)
 	if err != nil || step == nil {
 		r.t.Fatalf("the manual has no step: %v", err)

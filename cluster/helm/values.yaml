@@ -82,7 +82,8 @@ graceSeconds: 110
 durable: true
 
 # The volume for --data, which holds saved matches, replays, and results until they are delivered.
-# 1Gi holds about 11 hours of a shooter's replays. An upgrade cannot change size; CONTAINERS.md says how volumes grow.
+# 1Gi holds about 11 hours of a shooter's replays. An upgrade cannot change size;
+# docs/operations/containers.md says how volumes grow.
 persistence:
   enabled: true
   size: 1Gi

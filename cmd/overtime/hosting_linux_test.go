@@ -37,7 +37,7 @@ var platforms = map[string]func(h http.Header, client, forged string){
 
 // recipe returns the variables that the manual sets for a platform.
 func recipe(t *testing.T, platform string) (env []string) {
-	page, err := os.ReadFile(root + "/cluster/HOSTING.md")
+	page, err := os.ReadFile(root + "/docs/operations/one-server.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,8 +25,7 @@ type nextRelease struct {
 
 var secondRelease = []string{"Version: 1,", "Version: 2, Loads: []uint32{1},"}
 
-// nextReleases follows game/VERSIONING.md, and for two templates their own recipes: netcode/godot/SHOOTER.md and the
-// dungeon's README.
+// nextReleases follows docs/persistence/updates.md, and for the shooter and the dungeon the recipes in their READMEs.
 var nextReleases = map[string]nextRelease{
 	"coins":   {1, "game.go", secondRelease},
 	"turns":   {1, "game.go", secondRelease},
@@ -38,7 +37,7 @@ var nextReleases = map[string]nextRelease{
 }
 
 // releaseAgain takes a new game, which has been tested and built as the file server, through its next release by the
-// steps of game/VERSIONING.md and game/RELEASES.md. A player of the first release keeps their seat.
+// steps of docs/persistence/updates.md. A player of the first release keeps their seat.
 func releaseAgain(sh shell, overtime, game string, template starter.Template) {
 	t := sh.t
 	next, ok := nextReleases[template.Name]

@@ -40,13 +40,13 @@ func behindNginx(t *testing.T, underPath bool, flags ...string) nginxSite {
 	}
 	certificate(t, filepath.Join(dir, "play.pem"), filepath.Join(dir, "play.key"))
 	site := nginxSite{"https://" + front, filepath.Join(dir, "access.log")}
-	page, changes := "cluster/README.md", map[string]string{
+	page, changes := "docs/operations/one-server.md", map[string]string{
 		"127.0.0.1:8080": back, "listen 443 ssl": "listen " + front + " ssl", "/etc/ssl/": dir + "/",
 	}
 	config := printed(t, page, "```nginx\n", "```")
 	limits := printed(t, page, "`nginx.conf`:\n\n```nginx\n", "```")
 	if underPath {
-		page, site.url = "cluster/HTTP.md", site.url+"/game"
+		page, site.url = "docs/logic/routes.md", site.url+"/game"
 		changes["    location / {\n        proxy_pass http://overtime;\n"] = printed(t, page, "```nginx\n", "```")
 	}
 	for was, is := range changes {

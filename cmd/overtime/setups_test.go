@@ -91,7 +91,7 @@ func request(t *testing.T, method, url, body, key string) (int, string) {
 
 // The unit is one for systemd, and what it starts serves and has ended before systemd kills it.
 func TestSystemdUnit(t *testing.T) {
-	unit, dir := printed(t, "cluster/README.md", "```ini\n", "```"), t.TempDir()
+	unit, dir := printed(t, "docs/operations/one-server.md", "```ini\n", "```"), t.TempDir()
 	value := func(name string) string {
 		m := regexp.MustCompile(`(?m)^` + name + `=(.*)$`).FindStringSubmatch(unit)
 		if m == nil {

@@ -112,7 +112,7 @@ func (r *rollback) asQuarry(i int, cmd *exec.Cmd) {
 	cmd.Args = append(cmd.Args, "--data", r.data[i], "--store", r.store)
 }
 
-// deploy replaces one node after the other, as cluster/UPGRADING.md says.
+// deploy replaces one node after the other, as docs/operations/upgrading.md says.
 func (r *rollback) deploy(d deployment) {
 	r.Log(d.name)
 	r.adjust = func(i int, cmd *exec.Cmd) {

@@ -56,8 +56,8 @@ func absentSaveFindings(def game.Def, setup game.Setup, o Options) []finding.Fin
 	}}
 }
 
-const absentSaveFix = "send the change as a grant (see game/GRANTS.md), or keep it in the state until the player's " +
-	"next command"
+const absentSaveFix = "send the change as a grant (see docs/persistence/grants.md), or keep it in the state " +
+	"until the player's next command"
 
 // passDeadlines disconnects everybody, and lets the game's deadlines pass.
 func (s *Sim) passDeadlines() {

@@ -98,7 +98,7 @@ const largeJSON = 10_000
 
 // Check runs [Verify] and fails the test if it returns an error. It also reports findings: likely mistakes in the
 // game's source, types and behaviour, each with its position, consequence and fix. See Options.Strict, and
-// game/CHECKS.md for the list. To read the source, it runs the go command.
+// docs/logic/testing.md for the list. To read the source, it runs the go command.
 //
 // One requirement of Verify is only a finding here: prediction from the states that the random matches have reached. A
 // finding of a wrong result, such as a refund that can reach nobody, also fails a test that is not Strict.
@@ -153,13 +153,13 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 	if def.TypeInfo == "" { // a game on structs saves no JSON
 		if s, err := Snapshot(def, o); err == nil && len(s.State) >= largeJSON && json.Valid(s.State) {
 			r.note("game %s saves %d kB of JSON in every tick: structs.Save and structs.Load are many times faster "+
-				"(see game/ROWS.md)", def.Name, len(s.State)/1000)
+				"(see docs/logic/rows.md)", def.Name, len(s.State)/1000)
 		}
 	}
 	if in.largeMap != "" {
 		r.note("game %s: the map %s has %d entries, which are sorted in every tick: %s",
 			def.Name, l.Path(in.largeMap), in.entries,
-			l.Choose("a structs.Collection costs only what changes (see game/COLLECTIONS.md)", "a list is faster"))
+			l.Choose("a structs.Collection costs only what changes (see docs/logic/state.md)", "a list is faster"))
 	}
 	if o.Lines && !underDev() {
 		if err := logUnreached(t); err != nil {

@@ -65,7 +65,7 @@ func (m *Zone) leave(_ *structs.Tick, player uint32) {
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == player })
 }
 
-// Ada whispers to Bob, who is in another match. See game/TOPICS.md.
+// Ada whispers to Bob, who is in another match. See docs/logic/topics.md.
 func ExampleCluster_topics() {
 	c := gametest.NewCluster(zones)
 	north, ada, _ := c.Enter(game.Destination{Name: "north"}, game.Player{ID: "ada", Name: "Ada"})

@@ -68,7 +68,7 @@ func (m *Island) sailed(t *structs.Tick, _ struct{}, r game.TransferResult) {
 // landed runs on the other island, after Join.
 func (m *Island) landed(*structs.Tick, struct{}, game.Arrival) { m.Visits++ }
 
-// A player travels from one world to another, and their save follows. See game/WORLDS.md.
+// A player travels from one world to another, and their save follows. See docs/persistence/worlds.md.
 func ExampleCluster_travel() {
 	c := gametest.NewCluster(islands)
 	north, ada, _ := c.Enter(game.Destination{Name: "north"}, game.Player{ID: "ada"})

@@ -199,7 +199,7 @@ func (f *foresight) runFurther(o Options, commands bool, in *inspection) error {
 		in.add([]finding.Finding{{
 			Rule: rulePrediction, Problem: fmt.Sprintf("game %s: %v", f.def.Name, f.failure(err)),
 			Consequence: "players who get that far in a match may see corrections, or a failure",
-			Fix:         "correct the cause; game/PREDICTION_REFERENCE.md lists the differences that are accepted",
+			Fix:         "correct the cause; docs/logic/prediction.md lists the differences that are accepted",
 		}})
 	}
 	return nil

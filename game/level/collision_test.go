@@ -142,7 +142,7 @@ func TestRaycastFindsTheNearestTriangle(t *testing.T) {
 }
 
 // The hash is the same on amd64, arm64 and WebAssembly. It is also that of the collision in v0.6.0's shooter template.
-// Games replay their recordings with this package, so a change needs a note in cluster/UPGRADING.md.
+// Games replay their recordings with this package, so a change needs a note in docs/operations/upgrading.md.
 func TestGolden(t *testing.T) {
 	h := fnv.New64a()
 	for seed := range uint64(10) {

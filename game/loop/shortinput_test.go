@@ -72,7 +72,7 @@ func (m *car[I]) Load(b []byte) error {
 	return err
 }
 
-// migratedCar is a carOwn that follows ROWS.md.
+// migratedCar is a carOwn that follows docs/logic/rows.md.
 type migratedCar struct{ car[game.Input] }
 
 func (m *migratedCar) Load(b []byte) (err error) {

@@ -16,7 +16,7 @@ type Key interface {
 
 // A Collection is a map for thousands of elements, of which few change in a tick. Unlike a slice or a Go map, it knows
 // what was written, so the other elements cost no time. It is ordered by key, and takes the tags of a list or map. The
-// zero Collection is empty and ready for use. The manual is game/COLLECTIONS.md.
+// zero Collection is empty and ready for use. The manual is docs/logic/state.md.
 //
 // Clients see it as a list if V has an integer field of type K that is tagged id or player. That field must then equal
 // the element's key. Otherwise they see it as a map.

@@ -1,7 +1,7 @@
 // Package structs builds a game from plain Go structs. You write the state and a Step function; struct tags say who
 // sees each field. The package provides replication, hidden information, client-side prediction, lag compensation,
 // interest management, saving and loading, typed commands and messages, and TypeScript types. The result is an
-// ordinary [game.Def]. The manual is game/STATE.md.
+// ordinary [game.Def]. The manual is docs/logic/state.md.
 //
 //	type Match struct {
 //		Players []Player `show:"predict"` // everybody sees the list; one's own element is predicted

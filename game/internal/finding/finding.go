@@ -37,7 +37,7 @@ func ReliesOnRefusal(file string, line int) Finding {
 		Rule: RuleRefusal, Fails: true, File: file, Line: line,
 		Problem:     "a comment says that a handler changes something on purpose, and then refuses",
 		Consequence: "a refusal undoes all that its handler has done, so that change is lost",
-		Fix:         "let the handler reply instead of refusing, as game/COMMANDS.md shows, and delete the comment",
+		Fix:         "let the handler reply instead of refusing (see docs/logic/commands.md), and delete the comment",
 	}
 }
 

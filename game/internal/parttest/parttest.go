@@ -92,7 +92,8 @@ func outcome(before, after string) string {
 	return "~"
 }
 
-const newFormat = `only with a behavior of a format that is not released; see "Add a stored field" in ARCHITECTURE.md.`
+const newFormat = `only with a behavior of a format that is not released; ` +
+	`see "Add a stored field" in docs/contributing/architecture.md.`
 
 // explain names the places that a new field concerns.
 func (p Part[S, Slot]) explain(path string) string {

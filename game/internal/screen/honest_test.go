@@ -143,7 +143,7 @@ func TestFrozenScreensAreAccepted(t *testing.T) {
 }
 
 // Simulated clients aim perfectly at the runner, and each sample counts as a shot. With -v, this logs how many the
-// clock makes miss; game/PREDICTION_REFERENCE.md states the bounds. TestHonestAimHits of package netcode does the same
+// clock makes miss; docs/logic/prediction.md states the bounds. TestHonestAimHits of package netcode does the same
 // with the real Go client.
 func TestHonestProgramsHit(t *testing.T) {
 	for _, rate := range [][2]float64{{5, 1}, {20, 1}, {30, 1}, {60, 1}, {60, 3}, {128, 1}, {128, 2}} {

@@ -279,7 +279,7 @@ func TestAcknowledgementDoesNotPushTheScreen(t *testing.T) {
 
 // A player with an aiming error of 0.6 m shoots at the runner, once honestly and once with each strategy. With -v, this
 // logs their head shots as a multiple of the honest ones, also for the assistance that no server can prevent.
-// game/PREDICTION_REFERENCE.md states the bound.
+// docs/logic/prediction.md states the bound.
 func TestUntrueClaimsGainLittle(t *testing.T) {
 	for _, hz := range []int{30, 60, 128} {
 		base := share(hz, playsHonestly)

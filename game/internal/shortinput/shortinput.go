@@ -117,5 +117,5 @@ func Explain(m game.Match, err error) error {
 		return err
 	}
 	return fmt.Errorf("%w (the state holds a game.Input, which has grown by the %d bytes of Extra since Overtime "+
-		`v0.5.0; if that release has saved it, see "A stored game.Input" in game/ROWS.md)`, err, ExtraSize)
+		`v0.5.0; if that release has saved it, see "A stored game.Input" in docs/logic/rows.md)`, err, ExtraSize)
 }

@@ -1,6 +1,6 @@
 // Measures the physics template on screen, in Chromium, at a round trip of 100 ms: npm run contact.
 // It plays against the template's bots, once for each way to predict, and prints the corrections and the gap: the
-// distance on screen between an opponent and the ball when they touch. game/PREDICTION_REFERENCE.md compares the ways.
+// distance on screen between an opponent and the ball when they touch. docs/logic/prediction.md compares the ways.
 // MINUTES sets the duration, ONLY some of the variants, and BASE names another checkout to compare with.
 
 import { spawn } from 'node:child_process';

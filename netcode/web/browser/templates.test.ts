@@ -32,7 +32,7 @@ async function screenshot(page: Page, name: string): Promise<void> {
 
 const UNDER_A_PATH = 'https://example.com/game/';
 
-/** Serves a built game at UNDER_A_PATH, as cluster/HTTP.md says, while steps runs. No request may leave that path. */
+/** Serves a built game at UNDER_A_PATH, as the manual says, while steps runs. No request may leave that path. */
 async function underAPath(game: string, flags: string[], steps: (internet: Internet) => Promise<void>): Promise<void> {
   const port = await freePort();
   const internet = new Internet();

@@ -1,4 +1,4 @@
-// The code of LOCAL.md.
+// The code of docs/clients/publishing.md.
 import { bind, connect, local } from '../src/index.js';
 
 export async function playAlone() {

@@ -1,4 +1,4 @@
-// Calls of the admin API, and what it answers. README.md beside the console describes them.
+// Calls of the admin API, and what it answers. docs/reference/admin-api.md describes them.
 
 import type { Json } from './json.js';
 

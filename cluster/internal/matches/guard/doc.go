@@ -5,8 +5,8 @@
 // single-decree Paxos among the current members. An owner that has a standby releases a tick to players only after the
 // standby has acknowledged it in the current epoch, so every later owner has all that players have seen.
 //
-// One goroutine at a time passes events to a guard, and executes the actions that it returns. [README.md] describes
+// One goroutine at a time passes events to a guard, and executes the actions that it returns. [Ownership] describes
 // the protocol, how to drive a guard, and the assumptions on which its safety depends.
 //
-// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/internal/matches/guard/README.md
+// [Ownership]: https://github.com/overtime-server/overtime/blob/main/docs/contributing/ownership.md
 package guard

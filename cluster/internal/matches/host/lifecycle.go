@@ -12,9 +12,9 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// This file is the state machine of a match on a node, which ARCHITECTURE.md draws. A match starts in Running. It
-// leaves by one Exit, which Leave asks for and finish carries out. What the disk then keeps of it is package durable's
-// until that continues the match, finds that another node has it, or calls Lose.
+// This file is the state machine of a match on a node, which docs/contributing/architecture.md draws. A match starts in
+// Running. It leaves by one Exit, which Leave asks for and finish carries out. What the disk then keeps of it is
+// package durable's until that continues the match, finds that another node has it, or calls Lose.
 
 // Exit is the way in which a match leaves this node.
 type Exit uint32

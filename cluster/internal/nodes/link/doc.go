@@ -4,7 +4,7 @@
 // Authentication is mutual: each end accepts only the certificate that cluster membership has pinned for its peer.
 // Peers are isolated from each other, so a slow or failed peer never delays the traffic to another.
 //
-// [README.md] specifies the wire format, and how simultaneous dials are resolved.
+// [Links between nodes] specifies the wire format, and how simultaneous dials are resolved.
 //
-// [README.md]: https://github.com/overtime-server/overtime/blob/main/cluster/internal/nodes/link/README.md
+// [Links between nodes]: https://github.com/overtime-server/overtime/blob/main/docs/contributing/links.md
 package link

@@ -33,10 +33,10 @@ func TestOf(t *testing.T) {
 }
 
 func TestManualHasEveryReason(t *testing.T) {
-	page, err := os.ReadFile("../../../OPERATE.md")
+	page, err := os.ReadFile("../../../../docs/operations/monitoring.md")
 	for reason := range Advice {
 		if !strings.Contains(string(page), "`"+string(reason)+"`") {
-			t.Errorf("OPERATE.md lacks %s (%v)", reason, err)
+			t.Errorf("docs/operations/monitoring.md lacks %s (%v)", reason, err)
 		}
 	}
 }

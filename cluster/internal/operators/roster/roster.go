@@ -1,5 +1,5 @@
 // Package roster knows the named operators of a node: their file, their roles, and who has sent a request. See
-// cluster/admin/OPERATORS.md.
+// docs/players/moderation.md.
 package roster
 
 import (

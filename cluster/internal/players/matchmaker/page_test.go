@@ -8,13 +8,11 @@ import (
 
 // The files that the page shows can be read.
 func TestPageRules(t *testing.T) {
-	page, err := os.ReadFile("../../../MATCHMAKING.md")
+	page, err := os.ReadFile("../../../../docs/players/matchmaking.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	more, err := os.ReadFile("../../../COMPETITIVE.md")
-	must(t, err)
-	files := regexp.MustCompile("(?s)```json\n(.*?)```").FindAllSubmatch(append(page, more...), -1)
+	files := regexp.MustCompile("(?s)```json\n(.*?)```").FindAllSubmatch(page, -1)
 	if len(files) < 3 {
 		t.Fatalf("%d files", len(files))
 	}

@@ -63,7 +63,7 @@ func (op apiOperation) names(named map[string]apiSchema) (fields, problems []str
 
 // manualSections returns the sections of the player API's page by their headings.
 func manualSections(t *testing.T) map[string]string {
-	page, err := os.ReadFile("../../../PLAYER_API.md")
+	page, err := os.ReadFile("../../../../docs/reference/player-api.md")
 	check(t, err)
 	sections := map[string]string{}
 	for _, section := range regexp.MustCompile(`(?m)^#+ `).Split(string(page), -1) {

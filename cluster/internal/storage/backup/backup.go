@@ -1,5 +1,5 @@
 // Package backup writes a node's data folder and store into one archive while the node runs, and restores them.
-// cluster/DATA.md describes the format.
+// docs/contributing/failover.md describes the format.
 //
 // Matches are not paused. Each of the node's files is replaced atomically or only appended to, so any read of one is
 // what a crash could have left. Between files, data moves in one direction, and leaves a place only when the next one

@@ -12,7 +12,8 @@ import (
 	"sync"
 )
 
-// An export is a sequence of JSON values, one on each line. It is part of the backup format; see cluster/DATA.md.
+// An export is a sequence of JSON values, one on each line. It is part of the backup format; see
+// docs/contributing/failover.md.
 //
 //	{"schema":2}                                        the version of the schema
 //	{"table":"overtime_bans","columns":["player",...]}  begins a table

@@ -20,7 +20,7 @@ import (
 )
 
 // ErrNoSee says that a game cannot be predicted.
-var ErrNoSee = errors.New("nothing in it is tagged predict, and its match has no See method (see game/STATE.md)")
+var ErrNoSee = errors.New("nothing in it is tagged predict, and its match has no See method (see docs/logic/state.md)")
 
 // The generated programs. They take the import of the game's package and the call of its Game function. Imports are
 // renamed and nothing is declared, because in package main they share a scope with the game.

@@ -73,7 +73,7 @@ func TestDocumentedInstallationCompilesThePackedProgram(t *testing.T) {
 	}
 	packed := buildID(Packer{Go: machine}.goFor(Host))
 	install := regexp.MustCompile(`(?m)^ +((?:\w+=\S+ )*)go install \./cmd/overtime$`)
-	for _, page := range []string{"README.md", "game/TUTORIAL.md", "cmd/overtime/README.md"} {
+	for _, page := range []string{"README.md", "docs/start/tutorial.md", "docs/reference/commands.md"} {
 		text, _ := os.ReadFile(filepath.Join(machine.Dir, page))
 		line := install.FindStringSubmatch(string(text))
 		if line == nil || buildID(machine.With(strings.Fields(line[1])...)) != packed {

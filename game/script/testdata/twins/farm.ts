@@ -1,4 +1,4 @@
-// The example of game/RELEASES.md.
+// The example of docs/persistence/updates.md.
 import { list, migration, rules, struct, timer, uint32 } from 'overtime/game';
 
 const Farm = struct('Farm', { crops: list(struct('Crop', { id: uint32.show('id') })).show('all') });

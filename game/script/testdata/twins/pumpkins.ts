@@ -1,4 +1,4 @@
-// The example of game/CLOCK.md.
+// The example of docs/logic/timers.md.
 import {
   command, day, hour, int32, nextTime, nothing, type Of, refuse, rules, struct, time, timer,
 } from 'overtime/game';

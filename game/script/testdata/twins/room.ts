@@ -1,4 +1,4 @@
-// The example of cluster/ROOMS.md.
+// The example of docs/players/rooms.md.
 import { oneOf, refuse, room, rules, settings, struct, uint8 } from 'overtime/game';
 
 const Settings = struct('Settings', { map: oneOf('dust', 'mill').show('all'), goal: uint8.show('all') });

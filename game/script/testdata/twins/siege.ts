@@ -1,4 +1,4 @@
-// The example of game/LINEUP.md.
+// The example of docs/logic/matches.md.
 import { bool, type Of, rules, string, struct, type Tick } from 'overtime/game';
 
 const Siege = struct('Siege', { begun: bool.show('all') });

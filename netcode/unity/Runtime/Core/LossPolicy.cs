@@ -5,7 +5,7 @@ namespace Overtime
 {
     /// <summary>
     /// Decides when redundant connections are wanted. A stall is a state frame that comes late together with the next
-    /// ones; a late server leaves frames out instead. Times are in seconds. The values are those of netcode/LOSS.md.
+    /// ones; a late server leaves frames out instead. Times are in seconds. See docs/reference/clients.md.
     /// </summary>
     internal sealed class LossPolicy
     {

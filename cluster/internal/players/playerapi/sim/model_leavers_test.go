@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// This file is the model's part of LEAVERS.md: who must stay in a match from a queue, and so cannot enter another. The
-// queues have no teams and no number of rounds, and seats are held for so long that a disconnection is no leaving.
+// This file is the model's part of docs/players/ratings.md: who must stay in a match from a queue, and so cannot enter
+// another. The queues have no teams and no number of rounds, and seats are held for so long that a disconnection is no
+// leaving.
 
 const (
 	modelOpening = 15 * time.Second // of a further round, in which players may decline it

@@ -68,7 +68,7 @@ export interface Def {
   clock?: boolean;
   /** Enables `t.lineup`, `t.callOffRound` and `t.callOffMatch`. */
   lineup?: boolean;
-  /** @deprecated Every player has one id. This only concerns accounts of earlier releases; see UPGRADING.md. */
+  /** @deprecated Every player has one id. This concerns only old accounts; see docs/operations/upgrading.md. */
   stableIDs?: boolean;
   /** Enables `playerSave`. Players can then join only while the store is available. */
   saves?: boolean;

@@ -1,6 +1,6 @@
 extends RefCounted
 ## Decides when redundant connections are wanted. A stall is a state frame that comes late together with the next ones;
-## a late server leaves frames out instead. Times are in seconds. The values are those of netcode/LOSS.md.
+## a late server leaves frames out instead. Times are in seconds. See docs/reference/clients.md.
 
 const LossPolicy := preload("loss_policy.gd")
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/structs"
 	"github.com/overtime-server/overtime/netcode/client"
@@ -111,7 +111,7 @@ func onDelete(ctx context.Context, node *cluster.Node, ids []string) error {
 		}
 	}
 	town, err := node.Lookup(ctx, "market", "town")
-	if errors.Is(err, vocab.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return nil
 	} else if err == nil {
 		_, err = cluster.Invoke(ctx, node, town, Forget, ids)
@@ -133,7 +133,7 @@ func (g *giver) Frame(c *client.Client, _ uint32) {
 
 func (g *giver) Message(c *client.Client, _ uint8, _ []byte) { c.Leave() }
 
-// A player who is away gets an apple from another player, and one from the server. See game/GRANTS.md.
+// A player who is away gets an apple from another player, and one from the server. See docs/persistence/grants.md.
 func ExampleGive() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

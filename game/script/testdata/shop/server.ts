@@ -1,0 +1,20 @@
+// The payment webhook of game.ts.
+
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import { node, server } from 'overtime/server';
+import { Gems } from './game.ts';
+
+export default server({
+  async handler(request) {
+    if (request.method !== 'POST' || new URL(request.url).pathname !== '/payments') return;
+    const body = Buffer.from(await request.arrayBuffer());
+    const expected = createHmac('sha256', process.env.PAYMENT_SECRET!).update(body).digest();
+    const given = Buffer.from(request.headers.get('X-Signature') ?? '', 'hex');
+    if (given.length !== expected.length || !timingSafeEqual(given, expected)) {
+      return new Response('wrong signature', { status: 400 });
+    }
+    const payment = JSON.parse(body.toString()) as { id: string; player: string; gems: number };
+    await node.give(Gems, payment.player, payment.gems, `payment-${payment.id}`);
+    return new Response(null, { status: 204 });
+  },
+});

@@ -284,7 +284,7 @@ async function saveProgress(): Promise<void> {
   await stopDev(first.dev);
 
   const second = await startDev();
-  await page.reload();
+  await until('a reload', () => page.reload()); // it fails if the page is just reloading by itself
   await until('the saved coins in a new match', async () => (await coins()) - (await points(tab)) === collected);
   await page.context().close();
   await stopDev(second.dev);

@@ -1,5 +1,5 @@
 extends RefCounted
-## The text that Overtime's Go package level reads. That package's documentation describes the format.
+## The text that the Go package level reads. The documentation of that package describes the format.
 
 const Contents := preload("contents.gd")
 const Door := preload("../door.gd")

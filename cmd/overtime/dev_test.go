@@ -32,7 +32,7 @@ func TestDevKeepsPlayers(t *testing.T) {
 	g.says("reloaded, ", 2)
 	g.plays("a field in a row")
 	g.edit("type Match struct {", "type Match struct {\n\tWeather int32")
-	g.says("Weather is new and starts at zero", 1)
+	g.says("Weather is new", 1)
 	g.plays("a field in the state")
 	g.says("reloaded, ", 3)
 	g.edit("speed = 20", "speed = fast")

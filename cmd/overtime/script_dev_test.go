@@ -43,7 +43,7 @@ func TestScriptDevKeepsPlayers(t *testing.T) {
 
 	d.edit("if (n < m.secret)", "console.log('guessed', n);\nif (n < m.secret)", "{ command,", "{ oneOf, command,",
 		"  secret: int32,", "  phase: oneOf('cold', 'warm').show('all'),\n  secret: int32,")
-	d.says("phase is new and starts at zero", 1)
+	d.says("phase is new", 1)
 	d.says("reloaded, ", 2)
 	g.guess(30)
 	d.says("guessed 30", 1)

@@ -348,7 +348,7 @@ func difference(l language, before, after []byte) string {
 	var list []string
 	for p := range is {
 		if !was[p] {
-			list = append(list, spell(l, p, is)+" is new and starts at zero")
+			list = append(list, spell(l, p, is)+" is new")
 		}
 	}
 	for p := range was {

@@ -111,7 +111,7 @@ func TestFailingRulesHoldStill(t *testing.T) {
 func TestStatesOfTheBuildBefore(t *testing.T) {
 	for state, want := range map[string]struct{ told, match string }{
 		`{"Ticks":10,"Joins":1}`:         {"", `{"Ticks":12,"Joins":2}`},
-		`{"Ticks":10}`:                   {"state: Joins is new and starts at zero", `{"Ticks":12,"Joins":1}`},
+		`{"Ticks":10}`:                   {"state: Joins is new", `{"Ticks":12,"Joins":1}`},
 		`{"Ticks":10,"Joins":1,"Old":1}`: {"state: Old was removed", `{"Ticks":12,"Joins":2}`},
 		`{"Ticks":10,"Joins":"one"}`: {"state: Joins changed from string to int32 and is reset to zero",
 			`{"Ticks":12,"Joins":1}`},
@@ -342,7 +342,7 @@ func TestAFailedMigrationSendsNoGrant(t *testing.T) {
 func TestANewFieldOfManyElementsIsOneDifference(t *testing.T) {
 	got := difference(game.Def{}.Language, []byte(`{"Trees":[{"X":1}]}`),
 		[]byte(`{"Trees":{"-1":{"X":1,"Age":0},"7":{"X":1,"Age":0}}}`))
-	if got != "Trees[].Age is new and starts at zero" {
+	if got != "Trees[].Age is new" {
 		t.Error(got)
 	}
 }
@@ -373,7 +373,7 @@ func TestDifferencesAreSpelledAsTheAuthorDoes(t *testing.T) {
 	got := difference(lowerCase{}, []byte(`{"Players":[{"Purse":{"Ada":{"Gems":[{"Size":1}]}}}]}`),
 		[]byte(`{"Players":[{"Purse":{"Ada":{"Luck":0}}}]}`))
 	want := "players[].purse.Ada.gems was removed; players[].purse.Ada.gems[].size was removed; " +
-		"players[].purse.Ada.luck is new and starts at zero"
+		"players[].purse.Ada.luck is new"
 	if got != want {
 		t.Error(got)
 	}

@@ -7,7 +7,8 @@ import { INDEX } from './words';
 
 /** Returns the factor of a page's scores: guides come before the reference, and both before all other pages. */
 function weight(file: string): number {
-  if (/^(\.github|docs\/contributing)\/|\/(changelog|benchmarks)\.md$/.test(file)) return 0.6;
+  if (/^(\.github|docs\/contributing)\/|\/changelog\.md$/.test(file)) return 0.6;
+  if (file.endsWith('/admin-api.md')) return 1; // which is also the guide for backends
   return file.startsWith('docs/reference/') || !file.startsWith('docs/') ? 0.8 : 1;
 }
 

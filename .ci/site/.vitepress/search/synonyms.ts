@@ -66,7 +66,7 @@ const LIST = `
   persist, store, savegame: save, keep
   xp, experience, coins, currency, unlock, player data: save, progress
   mmo, mmorpg, open world: world
-  portal, zone, dungeon, map: transfer, travel
+  portal, zone, dungeon: transfer, travel
   hibernate, suspend, async, asynchronous, correspondence: sleep
   mailbox, inbox: grant, gift
   iap, stripe, payment, buy, shop, microtransaction: purchase
@@ -120,7 +120,7 @@ const LIST = `
   bandwidth: traffic
   ddos, spam, flood, throttle, abuse: rate, limit
   crazygames, poki, newgrounds: portal
-  photon, mirror, playfab, alternative, difference between: compare
+  photon, mirror, playfab, alternative: compare, colyseus
   playback, record: replay
   licence, open source: license
 `;

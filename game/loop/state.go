@@ -10,8 +10,9 @@ import (
 // only when its bytes are needed. So keeping the state of every tick costs only what is outside of collections. The
 // zero State has no bytes. It is used by one goroutine at a time, which need not be the core's.
 type State struct {
-	rope rope.Rope
-	flat []byte // all bytes of a rope with pieces; empty until they are needed
+	rope   rope.Rope
+	flat   rope.Flat // of a rope with pieces, or of the one before
+	isFlat bool      // flat has been needed for this rope
 }
 
 // StateOf returns a State that refers to saved bytes, for reading only.
@@ -25,26 +26,28 @@ func (s *State) Bytes() []byte {
 	if len(s.rope.Pieces) == 0 {
 		return s.rope.Bytes
 	}
-	if len(s.flat) == 0 {
-		s.flat = s.rope.Append(s.flat)
+	if !s.isFlat {
+		s.flat.Set(&s.rope)
+		s.isFlat = true
 	}
-	return s.flat
+	return s.flat.Bytes
 }
 
 // Swap makes s the state in b, and takes ownership of b. It returns memory that s no longer needs.
 func (s *State) Swap(b []byte) (spare []byte) {
-	if len(s.flat) == 0 { // the last state did without it
-		s.flat = nil
+	if !s.isFlat { // the last state did without it
+		s.flat = rope.Flat{}
 	}
+	s.isFlat = false
 	s.rope.DropPieces()
-	spare, s.rope.Bytes, s.flat = s.rope.Bytes, b, s.flat[:0]
+	spare, s.rope.Bytes = s.rope.Bytes, b
 	return spare
 }
 
 // Set makes s a copy of another state.
 func (s *State) Set(from *State) {
-	if len(from.flat) > 0 { // whoever needed those bytes will need these
-		s.Swap(CopyState(s.rope.Bytes, from.flat))
+	if from.isFlat { // whoever needed those bytes will need these
+		s.Swap(CopyState(s.rope.Bytes, from.flat.Bytes))
 		return
 	}
 	s.Swap(CopyState(s.rope.Bytes, from.rope.Bytes))

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -32,8 +33,34 @@ func (s *step) appendCollection(b []byte, p unsafe.Pointer, e *encoder) []byte {
 }
 
 // AppendPiece implements rope.Encoder.
-func (s *step) AppendPiece(b []byte, root any) []byte {
-	return s.appendPage(b, root.(*btree.Page), new(encoder))
+func (s *step) AppendPiece(b []byte, root any, earlier rope.Encoded) []byte {
+	if root == earlier.Value {
+		return append(b, earlier.Bytes...)
+	}
+	old, _ := earlier.Value.(*btree.Page)
+	return s.appendChanged(b, root.(*btree.Page), old, earlier.Bytes, new(encoder))
+}
+
+// appendChanged is appendPage, but copies what the page shares with an old one from the bytes of that. old may be nil.
+func (s *step) appendChanged(b []byte, p, old *btree.Page, saved []byte, e *encoder) []byte {
+	if p == old {
+		return append(b, saved...)
+	}
+	if old == nil || old.Children == nil || p.Children == nil {
+		return s.appendPage(b, p, e)
+	}
+	for i, child := range p.Children {
+		k := slices.Index(old.Children, child)
+		if k < 0 { // it has most likely replaced this one
+			k = min(i, len(old.Children)-1)
+		}
+		rest := saved
+		for _, before := range old.Children[:k] {
+			rest = rest[s.sum(before, e).Len:]
+		}
+		b = s.appendChanged(b, child, old.Children[k], rest[:s.sum(old.Children[k], e).Len], e)
+	}
+	return b
 }
 
 func (s *step) appendPage(b []byte, p *btree.Page, e *encoder) []byte {

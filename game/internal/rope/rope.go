@@ -24,7 +24,14 @@ type Piece struct {
 
 // An Encoder encodes the values of pieces. Any goroutine may use it.
 type Encoder interface {
-	AppendPiece(b []byte, value any) []byte
+	// AppendPiece appends the encoding of a value. It may copy what that shares with an earlier one.
+	AppendPiece(b []byte, value any, earlier Encoded) []byte
+}
+
+// Encoded is the value of a piece with its encoding. The zero Encoded is none.
+type Encoded struct {
+	Value any
+	Bytes []byte
 }
 
 // A Saver is a game.Match that can leave parts of its state unencoded.
@@ -50,15 +57,6 @@ func (r *Rope) Len() int {
 func (r *Rope) DropPieces() {
 	clear(r.Pieces)
 	r.Pieces = r.Pieces[:0]
-}
-
-// Append appends the bytes that the rope stands for.
-func (r *Rope) Append(b []byte) []byte {
-	b, from := slices.Grow(b, r.Len()), 0
-	for _, p := range r.Pieces {
-		b, from = p.Encoder.AppendPiece(append(b, r.Bytes[from:p.At]...), p.Value), p.At
-	}
-	return append(b, r.Bytes[from:]...)
 }
 
 // Hash returns the hash of those bytes from an index on, which must not be behind the first piece.

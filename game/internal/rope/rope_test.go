@@ -13,13 +13,20 @@ func TestHashIsStable(t *testing.T) {
 	}
 }
 
-type verbatim struct{}
+// verbatim encodes bytes as they are, and checks the earlier piece.
+type verbatim struct{ t *testing.T }
 
-func (verbatim) AppendPiece(b []byte, value any) []byte { return append(b, value.([]byte)...) }
+func (v verbatim) AppendPiece(b []byte, value any, earlier Encoded) []byte {
+	if was, _ := earlier.Value.([]byte); !bytes.Equal(was, earlier.Bytes) {
+		v.t.Error("an earlier piece comes with other bytes")
+	}
+	return append(b, value.([]byte)...)
+}
 
 func TestRopeEqualsItsBytesWhereverItIsCut(t *testing.T) {
 	source := rand.NewChaCha8([32]byte{})
 	random := rand.New(source)
+	var flat Flat
 	for range 300 {
 		r, want := Rope{Bytes: []byte("head")}, []byte("head")
 		for range random.IntN(8) {
@@ -29,10 +36,11 @@ func TestRopeEqualsItsBytesWhereverItIsCut(t *testing.T) {
 				r.Bytes = append(r.Bytes, part...)
 			} else {
 				sum := NewSum(Hash(0).Update(part), len(part))
-				r.Pieces = append(r.Pieces, Piece{len(r.Bytes), sum, part, verbatim{}})
+				r.Pieces = append(r.Pieces, Piece{len(r.Bytes), sum, part, verbatim{t}})
 			}
 		}
-		if !bytes.Equal(r.Append(nil), want) || r.Len() != len(want) || r.Hash(4) != Hash(0).Update(want[4:]) {
+		flat.Set(&r)
+		if !bytes.Equal(flat.Bytes, want) || r.Len() != len(want) || r.Hash(4) != Hash(0).Update(want[4:]) {
 			t.Fatalf("a rope of %d bytes with %d pieces differs", len(want), len(r.Pieces))
 		}
 	}

@@ -205,10 +205,12 @@ func (t *table) round(parent unsafe.Pointer, maps *mapVisitor) (changed bool) {
 	if t.of.kind == reflect.Map {
 		p := unsafe.Add(parent, t.offset)
 		for _, copied := range maps.unsorted(t, p) {
-			if e := t.open(copied); t.roundElement(t.follow(e.value), maps) {
+			e := t.open(copied)
+			rounded := t.roundElement(t.follow(e.value), maps)
+			if rounded && !t.indirect { // the copy of a pointer leads to the element itself
 				t.of.put(p, e.key, e.value)
-				changed = true
 			}
+			changed = changed || rounded
 		}
 		return changed
 	}

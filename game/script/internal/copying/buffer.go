@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 )
 
 // A Writer appends numbers in little-endian order, and strings after their length in bytes.
@@ -32,6 +33,13 @@ func (w *Writer) Bool(v bool) {
 func (w *Writer) String(s string) {
 	w.Uint32(uint32(len(s)))
 	w.Bytes = append(w.Bytes, s...)
+}
+
+// extend appends n bytes for the caller to fill.
+func (w *Writer) extend(n int) []byte {
+	start := len(w.Bytes)
+	w.Bytes = slices.Grow(w.Bytes, n)[:start+n]
+	return w.Bytes[start:]
 }
 
 // Sized writes the length of what write appends before that, so that a reader can skip it.

@@ -2,10 +2,12 @@ package copying
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/internal/dynamic"
@@ -69,12 +71,15 @@ func (t *Type) writeElements(w *Writer, p Pointer) {
 	if t.Kind == List {
 		w.Uint32(uint32(n))
 	}
-	if t.Elem.flat {
-		w.Bytes = append(w.Bytes, memory(first, uintptr(n)*t.Elem.size)...)
-		return
-	}
-	for i := range n {
-		t.Elem.Write(w, t.At(first, i))
+	switch e := t.Elem; {
+	case e.flat:
+		w.Bytes = append(w.Bytes, memory(first, uintptr(n)*e.size)...)
+	case e.padded:
+		e.pack(w.extend(n*e.least), first)
+	default:
+		for i := range n {
+			e.Write(w, t.At(first, i))
+		}
 	}
 }
 
@@ -95,23 +100,45 @@ func (t *Type) Each(p Pointer, visit func(key, elem Pointer)) {
 		return
 	}
 	m := t.Value(p)
-	keys := m.MapKeys()
-	slices.SortFunc(keys, func(a, b reflect.Value) int {
-		switch {
-		case a.CanInt():
-			return cmp.Compare(a.Int(), b.Int())
-		case a.CanUint():
-			return cmp.Compare(a.Uint(), b.Uint())
-		}
-		return cmp.Compare(a.String(), b.String())
-	})
-	key, elem := t.Key.New(), t.Elem.New()
-	keyValue, elemValue := t.Key.Value(key), t.Elem.Value(elem)
-	for _, k := range keys {
-		keyValue.Set(k)
-		elemValue.Set(m.MapIndex(k))
-		visit(key, elem)
+	if m.Len() == 0 {
+		return
 	}
+	keys, elems := reflect.MakeSlice(t.keys, m.Len(), m.Len()), reflect.MakeSlice(t.elems, m.Len(), m.Len())
+	ranks := make([]rank, 0, m.Len())
+	for entries := m.MapRange(); entries.Next(); {
+		key := keys.Index(len(ranks))
+		key.SetIterKey(entries)
+		elems.Index(len(ranks)).SetIterValue(entries)
+		ranks = append(ranks, rankOf(key, len(ranks)))
+	}
+	slices.SortFunc(ranks, func(a, b rank) int {
+		if a.number != b.number {
+			return cmp.Compare(a.number, b.number)
+		}
+		return strings.Compare(keys.Index(a.index).String(), keys.Index(b.index).String())
+	})
+	firstKey, firstElem := keys.UnsafePointer(), elems.UnsafePointer()
+	for _, r := range ranks {
+		visit(unsafe.Add(firstKey, uintptr(r.index)*t.Key.size), t.At(firstElem, r.index))
+	}
+}
+
+// A rank sorts the key at an index. Only strings with the same first bytes can have the same number.
+type rank struct {
+	number uint64
+	index  int
+}
+
+func rankOf(key reflect.Value, index int) rank {
+	switch {
+	case key.CanInt():
+		return rank{uint64(key.Int()) ^ 1<<63, index}
+	case key.CanUint():
+		return rank{key.Uint(), index}
+	}
+	var first [8]byte
+	copy(first[:], key.String())
+	return rank{binary.BigEndian.Uint64(first[:]), index}
 }
 
 // Read replaces the value at p. It reuses that value's memory, which must not be shared with another value.
@@ -171,13 +198,15 @@ func (t *Type) readElements(r *Reader, p Pointer) {
 		s.len = n
 	}
 	first, n := t.Elements(p)
-	if t.Elem.flat {
-		size := uintptr(n) * t.Elem.size
-		copy(memory(first, size), r.take(int(size)))
-		return
-	}
-	for i := range n {
-		t.Elem.Read(r, t.At(first, i))
+	switch e := t.Elem; {
+	case e.flat:
+		copy(memory(first, uintptr(n)*e.size), r.take(n*e.least))
+	case e.padded:
+		e.unpack(first, r.take(n*e.least))
+	default:
+		for i := range n {
+			e.Read(r, t.At(first, i))
+		}
 	}
 }
 

@@ -51,12 +51,15 @@ type Type struct {
 	Marked    bool // see Writer.Visit
 	JSON      bool // a String has the text of a JSON value, or is empty for null
 
-	size  uintptr
-	least int     // bytes of the shortest copy
-	flat  bool    // the copy is the memory of the value
-	runs  []run   // of a struct's numbers and bools
-	rest  []Field // its other fields
-	union *union  // nil for any other struct
+	size   uintptr
+	least  int     // bytes of the shortest copy
+	flat   bool    // the copy is the memory of the value
+	padded bool    // it would be, but for the gaps between a struct's fields
+	runs   []run   // of a struct's numbers and bools
+	rest   []Field // its other fields
+	union  *union  // nil for any other struct
+
+	keys, elems reflect.Type // slices of those of a map
 
 	collection dynamic.Collection
 	hasMarked  bool // it or a type within it is marked
@@ -125,6 +128,7 @@ func MapOf(key, elem *Type) *Type {
 	}
 	x := container(reflect.MapOf(key.Go, elem.Go), Map, 4, elem)
 	x.Key = key
+	x.keys, x.elems = reflect.SliceOf(key.Go), reflect.SliceOf(elem.Go)
 	return x
 }
 
@@ -141,7 +145,9 @@ func (t *Type) inlinesMarked() bool {
 func StructOf(name string, fields []Field, marked bool) *Type {
 	t := newStruct(name, fields, marked)
 	t.plan(t.Fields)
-	t.flat = !marked && len(t.rest) == 0 && uintptr(t.least) == t.size
+	plain := !marked && len(t.rest) == 0
+	t.flat = plain && uintptr(t.least) == t.size
+	t.padded = plain && !t.flat && t.least > 0
 	return t
 }
 

@@ -15,6 +15,8 @@ func start(cmd *exec.Cmd) (c Channel, err error) {
 		c.From, theirs.To, err = os.Pipe()
 	}
 	if err == nil {
+		enlarge(theirs.From)
+		enlarge(theirs.To)
 		cmd.ExtraFiles, cmd.Args = []*os.File{theirs.From, theirs.To}, append(cmd.Args, "3", "4")
 		err = cmd.Start()
 	}

@@ -1,0 +1,7 @@
+//go:build !linux && !windows
+
+package child
+
+import "os"
+
+func enlarge(*os.File) {}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
 )
 
 // TypeScript reduces most angles in another way than Go, whose results TestTrigGolden fixes. The two differ beyond the
@@ -42,5 +43,29 @@ export default o.rules(o.struct('Match', { n: o.int32.show('all') }), { def: { n
 	}
 	if got, want := call(sim, "hash", fmt.Sprint(count)), fmt.Sprintf(`"value":%d`, hash); got != want {
 		t.Errorf("the hash of the results is %s, want %s", got, want)
+	}
+}
+
+func TestRandomNumbersAreThoseOfGo(t *testing.T) {
+	t.Parallel()
+	const seed, count = 7, 100_000
+	p := start(t, `
+export default o.rules(o.struct('Match', { hash: o.int32.show('all') }), {
+  def: { name: 'g', version: 1 },
+  start(m, t) {
+    for (let i = 0; i < `+fmt.Sprint(count)+`; i++) m.hash = Math.imul(m.hash ^ t.rand.intN(1000), 16777619);
+  },
+  commands: { hash: o.request(o.nothing, o.int32, (m) => m.hash) },
+});`)
+	sim, err := gametest.New(p.Game(), game.Setup{Seed: seed})
+	check(t, err)
+	sim.Join(game.Player{})
+	sim.Step()
+	hash, random := int32(0), game.NewRand(seed)
+	for range count {
+		hash = (hash ^ int32(random.IntN(1000))) * 16777619
+	}
+	if got, want := call(sim, "hash", "{}"), fmt.Sprintf(`"value":%d`, hash); got != want {
+		t.Errorf("the hash of the numbers is %s, want %s", got, want)
 	}
 }

@@ -256,8 +256,9 @@ function structType(name: string, fields: FieldList, base?: Shape): AnyType {
 
 /** Gives a struct its shape, and each class that extends it one of its own. */
 function withShapes(declared: Function, own: Shape): AnyType {
-  const shapes = new WeakMap<object, Shape>([[declared, own]]);
+  const shapes = new WeakMap<object, Shape>();
   function get(this: Function): Shape {
+    if (this === declared) return own;
     if (!shapes.has(this)) shapes.set(this, structShape(own.name, own.fields!, this, own.base));
     return shapes.get(this)!;
   }

@@ -24,9 +24,11 @@ export function readPlayer(from: Reader): Player {
 const eventKinds = [undefined, 'join', 'leave', 'drop', 'return', undefined, 'admin', 'rename'] as const;
 
 export function readRoster(from: Reader): { players: Player[]; events: Event[] } {
-  const players = Array.from({ length: from.uint32() }, () => readPlayer(from));
+  const end = from.uint32() + from.at;
+  const players: Player[] = [];
+  for (let n = from.uint32(); n > 0; n--) players.push(readPlayer(from));
   const events: Event[] = [];
-  while (from.at < from.bytes.length) {
+  while (from.at < end) {
     events.push({ kind: eventKinds[from.uint8()]!, player: from.uint32(), data: from.string() });
   }
   return { players, events };

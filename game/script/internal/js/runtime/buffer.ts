@@ -9,14 +9,33 @@ const shortText = 24;
 /** The most that a response may have, in bytes; see maxBody in package engine. */
 const maxBytes = 128 << 20;
 
+/** Up to this length in bytes, a string that was read lately is found again. */
+const knownText = 64;
+
+/**
+ * Such strings, by a hash. Most names and keys are the same in every tick, and V8 would have to look each new copy of a
+ * key up in its own table, which takes longer than reading the rest of an entry.
+ */
+const known = Array.from({ length: 1 << 13 }, () => '');
+
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 export class Reader {
-  view: DataView;
-  at = 0;
+  constructor(
+    readonly bytes: Uint8Array,
+    public at = 0,
+    readonly view = viewOf(bytes),
+  ) {}
 
-  constructor(public bytes: Uint8Array) {
-    this.view = viewOf(bytes);
+  /** Returns a reader of the same memory at the same place, which is far cheaper than a view or a copy of it. */
+  fork(): Reader {
+    return new Reader(this.bytes, this.at, this.view);
+  }
+
+  /** Skips bytes that follow their length. */
+  skipSized(): void {
+    const length = this.uint32();
+    this.at += length;
   }
 
   uint8(): number {
@@ -42,13 +61,32 @@ export class Reader {
     const start = this.at;
     const { bytes } = this;
     this.at += length;
-    if (length <= shortText) {
-      let text = '';
-      for (let i = start; i < this.at && bytes[i]! < 0x80; i++) text += String.fromCharCode(bytes[i]!);
-      if (text.length === length) return text;
-    }
-    return decoder.decode(bytes.subarray(start, this.at));
+    if (length > knownText) return decode(bytes, start, length);
+    let hash = 0;
+    for (let i = 0; i < length; i++) hash = Math.imul(hash ^ bytes[start + i]!, 0x01000193);
+    const slot = (hash ^ (hash >>> 16)) & (known.length - 1);
+    if (isAt(known[slot]!, bytes, start, length)) return known[slot]!;
+    const text = decode(bytes, start, length);
+    if (text.length === length) known[slot] = text; // isAt would mistake any other for its bytes in Latin-1
+    return text;
   }
+}
+
+/** Reports whether some bytes are the code units of a text. */
+function isAt(text: string, bytes: Uint8Array, start: number, length: number): boolean {
+  if (text.length !== length) return false;
+  for (let i = 0; i < length; i++) if (text.charCodeAt(i) !== bytes[start + i]) return false;
+  return true;
+}
+
+function decode(bytes: Uint8Array, start: number, length: number): string {
+  const end = start + length;
+  if (length <= shortText) {
+    let text = '';
+    for (let i = start; i < end && bytes[i]! < 0x80; i++) text += String.fromCharCode(bytes[i]!);
+    if (text.length === length) return text;
+  }
+  return decoder.decode(bytes.subarray(start, end));
 }
 
 export class Writer {

@@ -29,6 +29,8 @@ export interface Hooks extends Conversion {
   foreign?: Set<string>;
   /** What its session has of the server's collections, by handle. */
   collections?: Map<number, Runs> | undefined;
+  /** The session ends with this request, so it needs no copy of what that has. */
+  ending?: boolean;
   /** Asks for more. */
   link?: Link;
 }

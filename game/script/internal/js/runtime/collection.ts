@@ -107,7 +107,7 @@ export class Runs implements Stored {
       if (key !== undefined) keys.write(to, key, 'a key');
     });
     answer.uint32(); // the handle
-    return this.use(this.add(keep(answer), 0, -1));
+    return this.use(this.add(keep(answer), 4, -1));
   }
 
   private add(from: Reader, at: number, index: number): Run {
@@ -135,10 +135,11 @@ export class Runs implements Stored {
   }
 }
 
-/** Returns a copy of the sized bytes that come next, since the memory of a request or an answer is reused. */
+/** Returns a copy of the next bytes with their length, since the memory of a request or an answer is reused. */
 function keep(from: Reader): Reader {
-  const length = from.uint32();
-  return new Reader(from.bytes.slice(from.at, (from.at += length)));
+  const start = from.at;
+  from.skipSized();
+  return new Reader(from.bytes.slice(start, from.at));
 }
 
 function runsOf(hooks: Hooks, handle: number): Runs {
@@ -150,8 +151,9 @@ function runsOf(hooks: Hooks, handle: number): Runs {
 /** Reads the runs that follow a state; see logic/recent.go. */
 export function readRuns(hooks: Hooks, request: Reader): void {
   if (!request.bool()) return;
-  const from = keep(request);
-  for (let index = 0; from.at < from.bytes.length; index++) {
+  const from = hooks.ending ? request.fork() : keep(request);
+  if (hooks.ending) request.skipSized();
+  for (let index = 0, end = from.uint32() + from.at; from.at < end; index++) {
     const runs = runsOf(hooks, from.uint32());
     const length = from.uint32();
     runs.receive(from, from.at, index);

@@ -131,6 +131,8 @@ export class Program {
   readonly input: Declared | undefined;
   readonly bots: Declared | undefined;
   readonly codecs: Codec[];
+  readonly stateCodec: Codec;
+  readonly inputCodec: Codec;
   readonly hooks: Hooks = { numbers: Numbers.Exact };
   readonly shown: ShownTypes;
 
@@ -171,6 +173,8 @@ export class Program {
     }
     this.save = this.handlers.find((h) => h.role === 'playerSave')?.argument?.shape;
     this.codecs = compile(this.shapes, this.marked, this.save, this.stored, this.hooks, link);
+    this.stateCodec = this.codecOf(state);
+    this.inputCodec = this.codecOf(this.input?.argument);
   }
 
   /** `used` has a type once for each use. Only the uses that stay within a match may have references. */
@@ -235,13 +239,13 @@ export class Program {
 
   /** Reads what exchange.writeState has written. */
   readState(from: Reader): unknown {
-    const state = this.codecOf(this.game.state).read(from);
+    const state = this.stateCodec.read(from);
     readRuns(this.hooks, from);
     return state;
   }
 
   writeState(to: Writer, state: unknown): void {
-    this.within(state, undefined, () => this.codecOf(this.game.state).write(to, state, 'the state'));
+    this.within(state, undefined, () => this.stateCodec.write(to, state, 'the state'));
   }
 
   /** Returns the JSON of some of the game's settings. */
@@ -251,7 +255,7 @@ export class Program {
 
   /** Is Codec.inRange for the state. */
   inRange(state: unknown): boolean {
-    return this.codecOf(this.game.state).inRange(state);
+    return this.stateCodec.inRange(state);
   }
 
   /** Returns the index of a type that the game has declared, or 0. */

@@ -174,6 +174,7 @@ export class Runtime implements Link {
     this.tick = session.tick;
     this.program.hooks.foreign = session.foreign;
     this.program.hooks.collections = session.collections;
+    this.program.hooks.ending = last;
     this.program.hooks.numbers = session.earlier ? Numbers.Exact : Numbers.Truncated;
     this.player = this.told = 0;
     this.problem = '';
@@ -231,6 +232,7 @@ export class Runtime implements Link {
       case Op.Game:
         this.program = session.program = this.programs[from.uint32()]!;
         this.program.hooks.foreign = undefined;
+        this.program.hooks.ending = last;
         this.program.hooks.numbers = Numbers.Truncated;
         return;
       case Op.Open:
@@ -246,10 +248,9 @@ export class Runtime implements Link {
       case Op.Rand:
         return this.rand.read(from);
       case Op.Input: {
-        const { run, argument } = program.input!;
+        const { run } = note(session, program.input!);
         this.player = from.uint32();
-        note(session, program.input!);
-        const input = program.codecOf(argument).read(from);
+        const input = program.inputCodec.read(from);
         this.run(run, session.state, [session.state, this.tick, this.player, input], true);
         return;
       }

@@ -46,7 +46,7 @@ let copyBuffer: Writer | undefined;
 
 /** Returns the state as a handler gets it whose changes must not count. */
 function copyOfState(program: Program, state: unknown): unknown {
-  const codec = program.codecOf(program.game.state);
+  const codec = program.stateCodec;
   const to = (copyBuffer ??= new Writer());
   to.at = 0;
   codec.write(to, state, 'the state');
@@ -71,7 +71,7 @@ export class RunningTick implements Tick, Sender {
   readonly #state: unknown;
   readonly #date: number;
   #nextID: number; // 0 if only the host can tell
-  #roster: Uint8Array | ReturnType<typeof readRoster>;
+  #roster: Reader | ReturnType<typeof readRoster>;
   #lags: Map<number, number> | undefined; // by player, for this request
   #referring: [timer: number, type: AnyType, event: unknown][] | undefined; // of the running handler
 
@@ -87,8 +87,8 @@ export class RunningTick implements Tick, Sender {
     this.revived = from.bool();
     this.#date = from.float64();
     this.#nextID = from.uint32();
-    const length = from.uint32();
-    this.#roster = from.bytes.subarray(from.at, (from.at += length));
+    this.#roster = from.fork();
+    from.skipSized();
   }
 
   /** Copies what is still in the request's memory, which the next request reuses. */
@@ -103,7 +103,7 @@ export class RunningTick implements Tick, Sender {
   }
 
   #present(): ReturnType<typeof readRoster> {
-    if (this.#roster instanceof Uint8Array) this.#roster = readRoster(new Reader(this.#roster));
+    if (this.#roster instanceof Reader) this.#roster = readRoster(this.#roster);
     return this.#roster;
   }
 

@@ -61,7 +61,7 @@ func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
 	if r.meter == nil {
 		r.meter = replaycost.NewMeter(r.def, c, g.f.cfg.Allowance, changeTo(mode))
 	}
-	if mode == replica.Nearby {
+	if mode.Differs() {
 		r.meter.Spend(r.source.TakeDiffBytes())
 	}
 	switch change := r.meter.Tick(c, rec, replaycost.Reach(g.ticksReach.Load())); change {

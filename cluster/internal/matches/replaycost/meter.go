@@ -21,7 +21,7 @@ type Change uint8
 const (
 	None          Change = iota
 	ToDifferences        // a replay costs too much
-	ToNearby             // likewise, and its rate or its load is allowed only within the zone; see Meter.Spend
+	ToNearby             // likewise, and its rate or its load is allowed only within the zone
 	ToReplay             // the match has outgrown differences, and has just passed a check
 	Failed               // a failover by differences would not continue the match as it is; see Meter.Err
 )
@@ -53,7 +53,7 @@ type Meter struct {
 
 	// After the switch.
 	nearState int       // the limit on the state, unless the reach is Far
-	reported  time.Time // when budget was last told the rate; zero unless the change was ToNearby
+	reported  time.Time // when budget was last told the rate; zero while the match does not count there
 	spent     int       // bytes of differences since then
 	refused   bool      // there was no room for that rate
 }
@@ -84,7 +84,7 @@ func (m *Meter) beginChecks(c *loop.Core, change Change) {
 	}
 }
 
-// Spend takes the bytes of differences that have been made. After ToNearby, the caller must report all of them.
+// Spend takes the bytes of differences that have been made. After the switch, the caller must report all of them.
 func (m *Meter) Spend(bytes int) { m.spent += bytes }
 
 // Tick is called after each tick, with its record. It does not block: the game's code runs on a goroutine of its own.
@@ -95,7 +95,7 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record, reach Reach) Change {
 	if m.due.IsZero() {
 		return m.measure(c, rec, reach)
 	}
-	if !m.reported.IsZero() && reach != Far {
+	if reach != Far {
 		m.report(c, reach)
 	}
 	if m.check == nil {
@@ -132,8 +132,15 @@ func (m *Meter) outgrows(state int, reach Reach) bool {
 	return state+m.coming > m.nearState || m.refused
 }
 
-// report tells the budget the match's usage, when that is due.
+// report tells the budget the match's usage, when that is due. A match that has switched by the limits between zones
+// begins to count when its state exceeds them, since nothing else bounds its differences.
 func (m *Meter) report(c *loop.Core, reach Reach) {
+	if m.reported.IsZero() {
+		if c.Usage().State+m.coming > maxState {
+			m.reported, m.spent = time.Now(), 0
+		}
+		return
+	}
 	passed := time.Since(m.reported)
 	if passed < reportEvery {
 		return

@@ -119,11 +119,14 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 		rate, size, others int
 		within             time.Duration // it returns; 0: never
 	}{
-		"in its zone":           {earlier: ToNearby, reach: Near, rate: 500_000},
-		"without a standby":     {earlier: ToNearby, reach: Undecided, rate: 500_000},
-		"in another zone":       {earlier: ToNearby, reach: Far, rate: 500_000, within: 400 * ms},
-		"small, in another":     {earlier: ToDifferences, reach: Far},
-		"large, in its zone":    {earlier: ToDifferences, reach: Near, size: maxState + 1000},
+		"in its zone":        {earlier: ToNearby, reach: Near, rate: 500_000},
+		"without a standby":  {earlier: ToNearby, reach: Undecided, rate: 500_000},
+		"in another zone":    {earlier: ToNearby, reach: Far, rate: 500_000, within: 400 * ms},
+		"small, in another":  {earlier: ToDifferences, reach: Far},
+		"large, in its zone": {earlier: ToDifferences, reach: Near, size: maxState + 1000, rate: 500_000},
+		"large and too fast": {
+			earlier: ToDifferences, reach: Disk, size: maxState + 1000, rate: 3 * maxNearRate, within: 6 * time.Second,
+		},
 		"large, in another":     {earlier: ToDifferences, reach: Far, size: maxState + 1000, within: 400 * ms},
 		"larger":                {earlier: ToNearby, reach: Near, size: 2 * maxState, within: 400 * ms},
 		"too fast":              {earlier: ToNearby, reach: Near, rate: 3 * maxNearRate, within: 6 * time.Second},

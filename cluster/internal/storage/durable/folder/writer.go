@@ -176,7 +176,7 @@ func (w *writer) appendTick(c *loop.Core, rec *journal.Record, diff bool) {
 	}
 	start := len(w.buf)
 	w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, diff || allowed)
-	if w.meter != nil && w.mode == replica.Nearby {
+	if w.meter != nil && w.mode.Differs() {
 		w.meter.Spend(len(w.buf) - start)
 	}
 	if allowed {

@@ -14,7 +14,7 @@ func TestTheExampleOfAPurchase(t *testing.T) {
 	skipIfShort(t)
 	f := newFolder(t)
 	f.copy("shop", "game.ts", "server.ts", "server.test.ts")
-	f.expect(nil, "ok   game.ts\n", "ok   server.test.ts\n", "pass 2")
+	f.expect(nil, "ok   game.ts\n", "ok   server.test.ts\n", "pass 3")
 }
 
 func TestTheExamplesOfServices(t *testing.T) {

@@ -43,7 +43,9 @@ app.post('/bell', async (c) => {
 
 app.post('/payments', async (c) => {
   const body = Buffer.from(await c.req.arrayBuffer());
-  const expected = createHmac('sha256', process.env.PAYMENT_SECRET!).update(body).digest();
+  const secret = process.env.PAYMENT_SECRET;
+  if (!secret) throw new Error('PAYMENT_SECRET is not set'); // anybody can sign with an empty one
+  const expected = createHmac('sha256', secret).update(body).digest();
   const given = Buffer.from(c.req.header('X-Signature') ?? '', 'hex');
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return c.text('wrong signature', 400);
 

@@ -25,3 +25,11 @@ test('a payment without the signature is refused', async () => {
   const response = await routes(server, cluster(smithy)).fetch('/payments', { method: 'POST', body: '{}' });
   assert.equal(response.status, 400);
 });
+
+test('nobody can pay while the secret is empty', async (t) => {
+  process.env.PAYMENT_SECRET = '';
+  t.after(() => (process.env.PAYMENT_SECRET = 'sesame'));
+  const headers = { 'X-Signature': createHmac('sha256', '').update('{}').digest('hex') };
+  const web = routes(server, cluster(smithy));
+  await assert.rejects(web.fetch('/payments', { method: 'POST', headers, body: '{}' }), /PAYMENT_SECRET is not set/);
+});

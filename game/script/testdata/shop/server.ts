@@ -8,7 +8,9 @@ export default server({
   async handler(request) {
     if (request.method !== 'POST' || new URL(request.url).pathname !== '/payments') return;
     const body = Buffer.from(await request.arrayBuffer());
-    const expected = createHmac('sha256', process.env.PAYMENT_SECRET!).update(body).digest();
+    const secret = process.env.PAYMENT_SECRET;
+    if (!secret) throw new Error('PAYMENT_SECRET is not set'); // anybody can sign with an empty one
+    const expected = createHmac('sha256', secret).update(body).digest();
     const given = Buffer.from(request.headers.get('X-Signature') ?? '', 'hex');
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) {
       return new Response('wrong signature', { status: 400 });

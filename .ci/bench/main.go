@@ -185,14 +185,10 @@ func (l *lab) measurePages(ctx context.Context, rows []row, s *side, about strin
 
 // fewerRounds returns a line about the rows that a run has begun and not completed, if there are any.
 func fewerRounds(rows []row, measured map[string][]sample, rounds int) string {
-	count := 0
 	for _, r := range rows {
 		if n := len(measured[r.name]); !r.once && n > 0 && n < rounds {
-			count++
+			return "\nThe run ended early, so some rows have fewer rounds. A row of one round has no range."
 		}
 	}
-	if count == 0 {
-		return ""
-	}
-	return fmt.Sprintf("\nThe run ended early, so %d rows have fewer rounds. A row of one round has no range.", count)
+	return ""
 }

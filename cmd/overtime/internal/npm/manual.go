@@ -62,6 +62,12 @@ func linkToRepository(page, text, revision string) string {
 	})
 }
 
+// linkToVersion makes the URLs of files on the repository's main branch name those of a version.
+func linkToVersion(text []byte, version string) []byte {
+	const blob = project.Overtime + "/blob/"
+	return []byte(strings.ReplaceAll(string(text), blob+"main/", blob+revision(version)+"/"))
+}
+
 // revision returns the name that Git has for the source of a version.
 func revision(version string) string {
 	if m := describedCommit.FindStringSubmatch(version); m != nil {

@@ -27,6 +27,17 @@ func TestPagesLinkToSourceByURL(t *testing.T) {
 	}
 }
 
+func TestPackedReadmeLinksToItsVersion(t *testing.T) {
+	template, err := os.ReadFile("packages/README.md.tmpl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(linkToVersion(template, "v1.2.3"))
+	if strings.Contains(text, "/main/") || !strings.Contains(text, repository+"blob/v1.2.3/docs/") {
+		t.Errorf("the links do not name the version:\n%s", text)
+	}
+}
+
 func TestRevision(t *testing.T) {
 	for version, want := range map[string]string{
 		"v1.2.3":                               "v1.2.3",

@@ -70,7 +70,7 @@ func (p Packer) Pack(ctx context.Context, out string) error {
 	for name, read := range packages {
 		f, err := read(ctx)
 		if err == nil {
-			f["LICENSE"], f["README.md"] = common["LICENSE"], common[readme]
+			f["LICENSE"], f["README.md"] = common["LICENSE"], linkToVersion(common[readme], p.Version)
 			err = f.set(map[string]any{
 				"name": name, "version": p.Version[1:], "license": "Apache-2.0", "private": nil,
 				"homepage": "https://" + project.Overtime,

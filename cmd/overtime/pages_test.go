@@ -96,7 +96,6 @@ func isQuotation(src, lines string) bool {
 
 // checkBlocks returns what is wrong with the blocks of a page, and the languages of its quotations.
 func checkBlocks(p page) (problems, languages []string) {
-	isRecipeNext := p.name == "docs/clients/publishing.md" // publish.test.ts runs its first js block in a browser
 	for _, at := range anyBlock.FindAllStringSubmatchIndex(p.text, -1) {
 		if at[6] >= 0 {
 			if lines := p.text[at[6]:at[7]]; !shellBlock.MatchString(lines) {
@@ -108,8 +107,6 @@ func checkBlocks(p page) (problems, languages []string) {
 		links := source.FindAllStringSubmatch(p.text[:at[0]], -1)
 		switch {
 		case slices.Contains(otherLanguages, language):
-		case language == "js" && isRecipeNext:
-			isRecipeNext = false
 		case !slices.Contains(quotedLanguages, language):
 			problems = append(problems, fmt.Sprintf("the block %.60q has the unknown language %q", lines, language))
 		case len(links) == 0:

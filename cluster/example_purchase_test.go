@@ -79,6 +79,10 @@ func payments(node *cluster.Node) http.Handler {
 			http.Error(w, "wrong signature", http.StatusBadRequest)
 			return
 		}
+		if payment.ID == "" { // all would share one key
+			http.Error(w, "the payment has no id", http.StatusBadRequest)
+			return
+		}
 		err := cluster.Give(r.Context(), node, Gems, payment.Player, payment.Gems, "payment-"+payment.ID)
 		if err != nil {
 			node.Fail(w, err)

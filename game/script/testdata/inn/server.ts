@@ -50,6 +50,7 @@ app.post('/payments', async (c) => {
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return c.text('wrong signature', 400);
 
   const payment = JSON.parse(body.toString()) as { id: string; player: string; gold: number };
+  if (!payment.id) return c.text('the payment has no id', 400); // all would share one key
   await node.give(gold, payment.player, payment.gold, `payment-${payment.id}`);
   return c.body(null, 204);
 });

@@ -3,7 +3,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { promisify } from 'node:util';
 import { type Account, type Refusal, refuse, server } from 'overtime/server';
 
-const db = new DatabaseSync(process.env.LOGINS_DB ?? 'logins.db', { timeout: 1000 });
+if (!process.env.LOGINS_DB) throw new Error('set LOGINS_DB to a file that outlasts a deploy');
+const db = new DatabaseSync(process.env.LOGINS_DB, { timeout: 1000 });
 db.exec(`CREATE TABLE IF NOT EXISTS logins (
   name TEXT PRIMARY KEY, subject TEXT, salt BLOB, hash BLOB, debt INTEGER DEFAULT 0)`);
 

@@ -16,6 +16,7 @@ export default server({
       return new Response('wrong signature', { status: 400 });
     }
     const payment = JSON.parse(body.toString()) as { id: string; player: string; gems: number };
+    if (!payment.id) return new Response('the payment has no id', { status: 400 }); // all would share one key
     await node.give(Gems, payment.player, payment.gems, `payment-${payment.id}`);
     return new Response(null, { status: 204 });
   },

@@ -74,10 +74,10 @@ func Wake(def game.Def, head journal.Header, state []byte, slept time.Duration, 
 // loadAt leaves the clock where it was: a node with a wrong time must not move those of all worlds that it upgrades.
 func loadAt(def game.Def, head journal.Header, state []byte, now time.Time, catchUp func(*Core)) (*Core, error) {
 	if !def.Clock || def.Version == head.Version {
-		return loadSaved(def, head, state, catchUp)
+		return loadSaved(def, head, state, anyProgram, catchUp)
 	}
 	var before game.Time
-	c, err := loadSaved(def, head, state, func(c *Core) {
+	c, err := loadSaved(def, head, state, anyProgram, func(c *Core) {
 		catchUp(c)
 		before = c.now()
 		c.setTime(max(before, game.Time(now.UnixMilli())))

@@ -125,11 +125,20 @@ var (
 	errNeedsBytes = errors.New("the game cannot load a state with pieces")
 )
 
-// Load replaces the state by one that Save returned.
-func (c *Core) Load(b []byte) error { return c.load(b, nil, false) }
+// A source says who has saved a state.
+type source uint8
 
-// load is Load for the bytes and pieces of a rope. Only a state of this very core, which is own, has pieces.
-func (c *Core) load(b []byte, pieces []rope.Piece, own bool) error {
+const (
+	anyProgram   source = iota // so game.Def.New has to show that this one can start the match
+	runningMatch               // of this version, on any node; see Adopt
+	thisCore                   // only such a state has pieces
+)
+
+// Load replaces the state by one that Save returned.
+func (c *Core) Load(b []byte) error { return c.load(b, nil, anyProgram) }
+
+// load is Load for the bytes and pieces of a rope.
+func (c *Core) load(b []byte, pieces []rope.Piece, from source) error {
 	r := codec.NewReader(b)
 	format, layout := c.head.Format, c.layout()
 	if c.head.LargeSaves && !c.saveTable.Load(&r) {
@@ -202,7 +211,7 @@ func (c *Core) load(b []byte, pieces []rope.Piece, own bool) error {
 	if c.savedBy != 0 && !c.def.CanLoad(0) { // the builds of overtime dev, which load every version, have no order
 		c.saves.RemarkSaves(c.savesTick(), c.savedBy, c.def.Version)
 	}
-	if err := c.loadWorld(r.Rest(), pieces, own); err != nil {
+	if err := c.loadWorld(r.Rest(), pieces, from); err != nil {
 		return err
 	}
 	c.stopped, c.fresh, c.paused, c.rand, c.savedFor = stopped, fresh, paused, rnd, 0
@@ -216,9 +225,9 @@ func (c *Core) load(b []byte, pieces []rope.Piece, own bool) error {
 }
 
 // loadWorld replaces the game's match.
-func (c *Core) loadWorld(b []byte, pieces []rope.Piece, own bool) error {
-	if !own {
-		if err := c.begin(c.round, nil); err != nil {
+func (c *Core) loadWorld(b []byte, pieces []rope.Piece, from source) error {
+	if from != thisCore {
+		if err := c.beginFor(b, from); err != nil {
 			return err
 		}
 		if err := c.loadGame(b); err != nil {
@@ -233,6 +242,18 @@ func (c *Core) loadWorld(b []byte, pieces []rope.Piece, own bool) error {
 		}
 	}
 	return errNeedsBytes
+}
+
+// beginFor creates the game's match into which a state of the present round is loaded.
+func (c *Core) beginFor(state []byte, from source) error {
+	if from == runningMatch && c.def.Blank != nil {
+		s := c.setup(c.round)
+		if w := c.def.Blank(s, state); w != nil {
+			c.beginWith(w, s)
+			return nil
+		}
+	}
+	return c.begin(c.round, nil)
 }
 
 func readPlayer(r *codec.Reader) *player {

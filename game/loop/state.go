@@ -107,7 +107,7 @@ func (c *Core) TakeSaved(spare []byte) []byte {
 // restore is Load for a state of this core. It spares a game on structs its Start.
 func (c *Core) restore(s *State) error {
 	if _, ok := c.world.(rope.Saver); ok {
-		if err := c.load(s.rope.Bytes, s.rope.Pieces, true); err != errNeedsBytes {
+		if err := c.load(s.rope.Bytes, s.rope.Pieces, thisCore); err != errNeedsBytes {
 			return err
 		}
 	}

@@ -19,11 +19,20 @@ import (
 // Errors: the definition is of another game, its Loads does not name the version, Load refuses the state, or the
 // migration does what it must not. A panic of the game is not recovered.
 func Upgrade(def game.Def, head journal.Header, state []byte) (*Core, error) {
-	return loadSaved(def, head, state, func(*Core) {})
+	return loadSaved(def, head, state, anyProgram, func(*Core) {})
+}
+
+// Adopt is Upgrade for the state of a match that is running, or was until its node failed. The core is the same. But
+// under the same version, game.Def.Blank may stand in for New, which the match has already been through.
+func Adopt(def game.Def, head journal.Header, state []byte) (*Core, error) {
+	if head.Version != def.Version {
+		return Upgrade(def, head, state)
+	}
+	return loadSaved(def, head, state, runningMatch, func(*Core) {})
 }
 
 // loadSaved calls catchUp with a core that has the state and still the saved header.
-func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*Core)) (*Core, error) {
+func loadSaved(def game.Def, saved journal.Header, state []byte, from source, catchUp func(*Core)) (*Core, error) {
 	if def.Name != saved.Game || !def.CanLoad(saved.Version) {
 		return nil, fmt.Errorf("the match runs game %s version %d, which game %s version %d cannot load",
 			saved.Game, saved.Version, def.Name, def.Version)
@@ -38,7 +47,7 @@ func loadSaved(def game.Def, saved journal.Header, state []byte, catchUp func(*C
 		c.savedBy = saved.Version
 	}
 	c.head.Format = saved.Format
-	err = c.Load(state)
+	err = c.load(state, nil, from)
 	c.savedBy = 0 // what follows is saved by def
 	if err != nil {
 		return c, err

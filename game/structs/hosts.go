@@ -30,3 +30,12 @@ func (p *program) newUnstarted(setup game.Setup) (game.Match, error) {
 	m.unstarted = true
 	return m.withPrediction(), nil
 }
+
+// newBlank is game.Def.Blank. Loading a state with exactly this game's fields overwrites all that the handler of the
+// settings and Start can have set.
+func (p *program) newBlank(setup game.Setup, state []byte) game.Match {
+	if !p.hasOwnFields(state) {
+		return nil
+	}
+	return p.blankMatch(p.completeSetup(setup)).withPrediction()
+}

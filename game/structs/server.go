@@ -86,6 +86,9 @@ func (p *program) prepareServer(def *game.Def) error {
 	}
 	def.ExtraAxes = def.ExtraAxes || len(r.Input.controls.fields)-r.Input.controls.buttons > game.NumAxes
 	def.Unstarted = p.newUnstarted
+	if r.newScript != nil && p.layout.state.isSavedWhole() { // in Go, Start may also fill variables of its package
+		def.Blank = p.newBlank
+	}
 	def.TypeScript, def.TypeInfo = p.typeScript, p.typeInfo()
 	def.ClientTypes, def.Collections = p.clientTypes, p.layout.state.hasCollection()
 	return nil
@@ -420,7 +423,7 @@ func (m *match) Load(b []byte) error {
 	switch {
 	case isJSON(b):
 		return Load(b, m.typed)
-	case !bytes.HasPrefix(b, m.formatFor(b).header):
+	case !m.hasOwnFields(b):
 		m.foreign = bytes.Clone(b)
 	}
 	return m.rules.Def.Language.Explain(m.formatFor(b).load(b, m.state))
@@ -441,6 +444,9 @@ func (s *server) formatFor(b []byte) *format {
 	}
 	return s.full
 }
+
+// hasOwnFields reports whether a saved state has the fields of this version, with the same types.
+func (s *server) hasOwnFields(b []byte) bool { return bytes.HasPrefix(b, s.formatFor(b).header) }
 
 // Scores implements game.Scorer.
 func (m *match) Scores(scores []game.Score) []game.Score {

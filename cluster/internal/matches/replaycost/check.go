@@ -37,7 +37,7 @@ type check struct {
 
 // verdict is the outcome of a check.
 type verdict struct {
-	load time.Duration // that Def.New and Load took
+	load time.Duration // that loop.Adopt took
 	err  error         // nil if the copy has continued like the match
 }
 
@@ -73,7 +73,7 @@ func (k *check) run(head journal.Header, record []byte, rows *game.Rows) {
 	var copied *loop.Core
 	for range loadAttempts {
 		saved, began := bytes.Clone(k.state), time.Now() // a game may keep and change what it loads
-		if copied, v.err = loop.Upgrade(k.def, head, saved); v.err != nil {
+		if copied, v.err = loop.Adopt(k.def, head, saved); v.err != nil {
 			v.err = fmt.Errorf("the state does not load: %w", v.err)
 			return
 		}

@@ -61,8 +61,11 @@ type Meter struct {
 // NewMeter returns the Meter for a match that is about to step a core of def. earlier is the change that an earlier
 // owner has made: None, ToDifferences or ToNearby. Without a budget, the limits between zones apply everywhere.
 func NewMeter(def game.Def, c *loop.Core, budget *Allowance, earlier Change) *Meter {
-	head := c.Header()
-	m := &Meter{def: def, budget: budget, rule: newRule(head.Hz, c.Usage().New, c.Scripted())}
+	head, created := c.Header(), c.Usage().New
+	if def.Blank != nil { // neither a check nor a failover runs Def.New
+		created = 0
+	}
+	m := &Meter{def: def, budget: budget, rule: newRule(head.Hz, created, c.Scripted())}
 	if head.LargeSaves { // a standby with differences hashes each of them in every tick
 		m.coming = head.Seats * game.MaxLargeSave
 	}

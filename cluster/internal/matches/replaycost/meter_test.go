@@ -164,3 +164,26 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 		})
 	}
 }
+
+func TestASlowStartCountsOnlyIfAFailoverRunsIt(t *testing.T) {
+	const slow = 300 * ms
+	for _, blank := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			def := counterGame(func(*counter, []byte) error { return nil })
+			create := def.New
+			def.New = func(s game.Setup) (game.Match, error) { time.Sleep(slow); return create(s) }
+			want := slow
+			if blank {
+				def.Blank = func(s game.Setup, _ []byte) game.Match { m, _ := create(s); return m }
+				want = 0
+			}
+			o := newOwner(t, def)
+			if wait := NewMeter(def, o.Core, nil, None).rule.wait; (wait == 0) != blank {
+				t.Errorf("with Blank %t, the rule waits for %d ticks", blank, wait)
+			}
+			if v := o.check(def, ms); v.err != nil || v.load != want {
+				t.Errorf("with Blank %t, the verdict is %+v", blank, v)
+			}
+		})
+	}
+}

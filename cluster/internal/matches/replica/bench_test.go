@@ -105,7 +105,7 @@ func (p *played) owner(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		if i%len(p.recs) == 0 {
 			b.StopTimer()
-			core, _ = build(p.def, p.head, p.start.State)
+			core, _ = build(loop.Upgrade, p.def, p.head, p.start.State)
 			b.StartTimer()
 		}
 		if err := core.Apply(p.recs[i%len(p.recs)]); err != nil {
@@ -122,7 +122,7 @@ func (p *played) owner(b *testing.B) {
 // source is fed the ticks, and in difference mode the states, whose making is not counted.
 func (p *played) source(b *testing.B, diff bool) {
 	var states [][]byte
-	core, _ := build(p.def, p.head, p.start.State)
+	core, _ := build(loop.Upgrade, p.def, p.head, p.start.State)
 	for _, rec := range p.recs {
 		if err := core.Apply(rec); err != nil {
 			b.Fatal(err)

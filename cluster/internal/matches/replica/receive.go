@@ -176,7 +176,7 @@ func (s *Standby) step(m *Message) error {
 	}
 	if s.core == nil {
 		s.spare = nil // only differences need it
-		if s.core, err = build(s.def, s.header, s.state.Bytes()); err != nil {
+		if s.core, err = build(loop.Adopt, s.def, s.header, s.state.Bytes()); err != nil {
 			return err
 		}
 	}

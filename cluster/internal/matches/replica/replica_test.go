@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/overtime-server/overtime/game"
 )
 
 // However links break and snapshots fall, and whoever leads: what a standby acknowledges equals the owner, hash by hash; when
@@ -119,6 +121,32 @@ func TestUseDifferences(t *testing.T) {
 		if s := w.stats; s.Switched.Load() != 1 || s.Divergences.Load()+s.Diverged.Load()+s.Malformed.Load() > 0 {
 			t.Fatalf("seed %d: %d switches, diverged at %v", seed, s.Switched.Load(), w.diverged)
 		}
+	}
+}
+
+// A new standby shows with Def.New that it can run the match. A takeover does not wait for that again.
+func TestPromotionDoesWithoutNew(t *testing.T) {
+	def, starts := games()["tag"], 0
+	create := def.New
+	def.New = func(s game.Setup) (game.Match, error) { starts++; return create(s) }
+	def.Blank = func(s game.Setup, _ []byte) game.Match { m, _ := create(s); return m }
+	w := newWorld(t, def, 1, 3, nil)
+	starts = 0
+	n := w.join("s")
+	w.run(50, false)
+	if starts == 0 {
+		t.Error("the standby has not run Def.New")
+	}
+	w.owner.src.UseDifferences(Switched)
+	w.run(50, false)
+	w.settled()
+	if n.standby.core != nil {
+		t.Fatal("the standby has kept its core")
+	}
+	starts = 0
+	w.promote(n)
+	if starts != 0 {
+		t.Errorf("the takeover has run Def.New %d times", starts)
 	}
 }
 

@@ -134,7 +134,7 @@ func (s *Standby) makeCore() (err error) {
 	case !s.loaded:
 		return ErrEmpty
 	case s.core == nil:
-		s.core, err = build(s.rules, s.head, s.state.Bytes())
+		s.core, err = build(loop.Adopt, s.rules, s.head, s.state.Bytes())
 	}
 	return err
 }
@@ -166,14 +166,17 @@ func (s *Standby) Promote() (*loop.Core, Handover, error) {
 	return core, over, nil
 }
 
+// A loader is loop.Adopt, or loop.Upgrade where the standby has yet to show that it can run the match.
+type loader func(game.Def, journal.Header, []byte) (*loop.Core, error)
+
 // build makes a core that holds a saved state: of def's version, also where another one saved it.
-func build(def game.Def, head journal.Header, state []byte) (core *loop.Core, err error) {
+func build(load loader, def game.Def, head journal.Header, state []byte) (core *loop.Core, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			core, err = nil, fmt.Errorf("%w: panic while loading: %v", ErrRules, p)
 		}
 	}()
-	if core, err = loop.Upgrade(def, head, state); err != nil {
+	if core, err = load(def, head, state); err != nil {
 		return nil, fmt.Errorf("%w: load: %w", ErrRules, err)
 	}
 	return core, nil

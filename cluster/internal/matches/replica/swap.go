@@ -89,7 +89,7 @@ func prove(def game.Def, head *journal.Header, snap *Snapshot) (*loop.Core, proo
 	if h := loop.StateHash(snap.State); h != snap.Hash {
 		return nil, proof{fmt.Errorf("%w: state hash %016x, want %016x", ErrSnapshot, h, snap.Hash), WantSnapshot, 0}
 	}
-	core, err := build(def, *head, snap.State)
+	core, err := build(loop.Upgrade, def, *head, snap.State)
 	if err == nil && core.Tick() != snap.Tick {
 		err = fmt.Errorf("%w: state of tick %d, not %d", ErrSnapshot, core.Tick(), snap.Tick)
 	}

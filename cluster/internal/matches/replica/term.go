@@ -57,7 +57,7 @@ func (s *Standby) tryLoad(from uint32) error {
 	if every := uint32(rehearsals * s.header.Hz); s.tick/every != from/every {
 		def, head, state := s.def, s.header, bytes.Clone(s.state.Bytes())
 		s.cfg.Background(func() {
-			core, err := build(def, head, state)
+			core, err := build(loop.Upgrade, def, head, state)
 			if err == nil {
 				_, err = save(core)
 			}

@@ -26,7 +26,7 @@ var (
 
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections
-		ExtraAxes Services TypeScript ClientTypes Unstarted TypeInfo Err Named Viewpoint Grants Arrivals
+		ExtraAxes Services TypeScript ClientTypes Unstarted Blank TypeInfo Err Named Viewpoint Grants Arrivals
 		SmallSaves MergedSaves Language Topics`)
 
 	// LeftToGo are refused by name.

@@ -24,6 +24,7 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	inner, kinds, version, name := def.New, def.Kinds, def.Version, def.Name
 	def = def.WithBuild(o.Build)
 	def.Loads, def.Exact = o.Loads, false
+	def.Blank = nil
 	o.note(name, version)
 	reports := newReports(say)
 	if door := def.Door; door != nil {

@@ -378,3 +378,11 @@ func TestDifferencesAreSpelledAsTheAuthorDoes(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestNoMatchEscapesTheGuard(t *testing.T) {
+	def := definition(nil)
+	def.Blank = func(game.Setup, []byte) game.Match { return &rules{} }
+	if Guard(def, Order{}, func(_, _ string) {}).Blank != nil {
+		t.Error("a takeover would continue with a bare match")
+	}
+}

@@ -44,7 +44,7 @@ func (p *playback) def() game.Def {
 	if d.Static != nil {
 		d.Static = func(game.Setup) []byte { return p.cursor.core.Static() }
 	}
-	d.New = func(game.Setup) (game.Match, error) { return p, nil }
+	d.New, d.Blank = func(game.Setup) (game.Match, error) { return p, nil }, nil
 	return d
 }
 

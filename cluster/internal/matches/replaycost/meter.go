@@ -21,7 +21,7 @@ type Change uint8
 const (
 	None          Change = iota
 	ToDifferences        // a replay costs too much
-	ToNearby             // likewise, and its rate or its load is allowed only within the zone
+	ToNearby             // likewise, and it meets only the limits within the zone
 	ToReplay             // the match has outgrown differences, and has just passed a check
 	Failed               // a failover by differences would not continue the match as it is; see Meter.Err
 )
@@ -187,8 +187,8 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
 		return None
 	}
 	change := ToDifferences
-	if rate := m.rule.rate(); rate > maxRate || m.load > m.rule.quickLoad() {
-		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(rate, reach)) {
+	if m.rule.onlyNearby(m.load) {
+		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(m.rule.rate(), reach)) {
 			m.rule.refuse(loadPause * m.load)
 			return None
 		}

@@ -18,8 +18,9 @@ const (
 	// minLogic is the time that the logic of a tick must take. Below it, the replay's small size and its check of
 	// determinism are worth more than the saving.
 	minLogic = 40 * time.Microsecond
-	// engineCost is added to minLogic for a game in an engine. It covers what a tick takes there with empty handlers,
-	// also on a slow machine: two processes wake, with cold caches.
+	// Between zones, engineCost is added to minLogic for a game in an engine. It covers what a tick takes there with
+	// empty handlers, also on a slow machine: two processes wake, with cold caches. Where bytes are free, that is
+	// worth saving too.
 	engineCost = 500 * time.Microsecond
 	// advantage is how many times the time of a difference its logic must take.
 	advantage = 3
@@ -83,7 +84,7 @@ const (
 // times: the cheapest window of logic, and the cheapest difference. Pure; not safe for concurrent use.
 type Rule struct {
 	hz, window int           // ticks
-	expensive  time.Duration // the logic of a tick from which on it is
+	expensive  time.Duration // the logic of a tick from which on it is, between zones
 	near       bool          // the differences would stay in the zone; may change between ticks
 	step       Step
 	wait       int           // ticks until it may sample again
@@ -160,7 +161,7 @@ func (r *Rule) endWindow(size int) {
 	logic := r.sum / time.Duration(r.window)
 	r.ticks, r.sum = 0, 0
 	r.wait = max(0, r.wait-r.window)
-	if logic < r.expensive {
+	if logic < minLogic || !r.near && logic < r.expensive {
 		r.step, r.windows = watch, 0
 		return
 	}
@@ -209,6 +210,11 @@ func (r *Rule) LoadLimit() time.Duration {
 
 // quickLoad returns the longest load that needs no Allowance.
 func (r *Rule) quickLoad() time.Duration { return maxLoadTicks * r.logic }
+
+// onlyNearby reports whether the sampled match, with the time of its load, misses a limit between zones.
+func (r *Rule) onlyNearby(load time.Duration) bool {
+	return r.rate() > maxRate || load > r.quickLoad() || r.logic < r.expensive
+}
 
 // Loaded takes the time that Def.New and Load took for the match's state, and whether the copy passed its check. If
 // not, the match keeps the replay for good, because a failover by differences would depend on them.

@@ -143,7 +143,9 @@ func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
 		"no saving":     {heavy.with(func(m *match) { m.rate, m.diff = 70_000, 600*µs }), false},
 		"slow load":     {heavy.with(func(m *match) { m.load = 20 * ms }), true},
 		"slower load":   {heavy.with(func(m *match) { m.load = 50 * ms }), false},
-		"in an engine":  {match{hz: 30, logic: 400 * µs, diff: 20 * µs, rate: 70_000, scripted: true}, false},
+		"in an engine":  {match{hz: 30, logic: 400 * µs, diff: 20 * µs, rate: 70_000, scripted: true}, true},
+		"light script":  {match{hz: 30, logic: 100 * µs, diff: 5 * µs, rate: 3000, scripted: true}, true},
+		"idle script":   {match{hz: 30, logic: 10 * µs, diff: µs, rate: 300, scripted: true}, false},
 	} {
 		if o := c.play(10*time.Minute, quiet); o.switched != 0 {
 			t.Errorf("%s: switched between zones", name)
@@ -152,6 +154,22 @@ func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
 		at := c.play(10*time.Minute, quiet).switched
 		if (at != 0) != c.switches || c.switches && (at < 4*time.Second || at > 7*time.Second) {
 			t.Errorf("%s: switched after %v", name, at)
+		}
+	}
+}
+
+// Otherwise it would keep its differences when its standby moves to another zone.
+func TestALightScriptSwitchesOnlyForItsZone(t *testing.T) {
+	for logic, want := range map[time.Duration]bool{100 * µs: true, ms: false} {
+		r := newRule(30, 0, true)
+		r.near = true
+		for range 150 {
+			if r.Tick(logic, 1000) == sample {
+				r.Sampled(100, 5*µs, 2, 2)
+			}
+		}
+		if r.step != Load || r.onlyNearby(50*µs) != want {
+			t.Errorf("with %v of logic, the step is %d, and onlyNearby is %t", logic, r.step, r.onlyNearby(50*µs))
 		}
 	}
 }

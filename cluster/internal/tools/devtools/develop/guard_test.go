@@ -382,7 +382,7 @@ func TestDifferencesAreSpelledAsTheAuthorDoes(t *testing.T) {
 func TestNoMatchEscapesTheGuard(t *testing.T) {
 	def := definition(nil)
 	def.Blank = func(game.Setup, []byte) game.Match { return &rules{} }
-	if Guard(def, Order{}, func(_, _ string) {}).Blank != nil {
+	if Guard(def, Order{States: t.TempDir()}, func(_, _ string) {}).Blank != nil {
 		t.Error("a takeover would continue with a bare match")
 	}
 }

@@ -1,7 +1,6 @@
 package replaycost
 
 import (
-	"maps"
 	"sync"
 	"time"
 )
@@ -19,6 +18,8 @@ const (
 	// A match reports its usage at intervals of reportEvery. So one that has ended or left need not say so.
 	reportEvery = 5 * time.Second
 	reportLasts = 2 * reportEvery
+	// Old reports are looked for only so often, since thousands of light matches may report, each within its tick.
+	expireEvery = time.Second
 )
 
 // An Allowance is a node's budget for the matches whose differences exceed the limits between zones. The zero value is
@@ -28,6 +29,8 @@ type Allowance struct {
 
 	mu      sync.Mutex // guards the following
 	reports map[string]report
+	sum     usage     // of the reports
+	expired time.Time // when old ones were last dropped
 }
 
 // usage is what a match takes of an Allowance.
@@ -49,8 +52,8 @@ func (a *Allowance) Used() float64 {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	sum := a.sumLocked()
-	return max(float64(sum.rate)/nodeRate, float64(sum.load)/float64(a.maxLoad()))
+	a.expireLocked()
+	return max(float64(a.sum.rate)/nodeRate, float64(a.sum.load)/float64(a.maxLoad()))
 }
 
 func (a *Allowance) maxLoad() time.Duration {
@@ -76,20 +79,32 @@ func (a *Allowance) take(match string, u usage, fits func(sum usage) bool) bool 
 	if a.reports == nil {
 		a.reports = map[string]report{}
 	}
-	a.reports[match] = report{u, time.Now()}
-	if !fits(a.sumLocked()) {
-		delete(a.reports, match)
+	a.expireLocked()
+	a.dropLocked(match)
+	sum := usage{a.sum.rate + u.rate, a.sum.load + u.load}
+	if !fits(sum) {
 		return false
 	}
+	a.reports[match], a.sum = report{u, time.Now()}, sum
 	return true
 }
 
-func (a *Allowance) sumLocked() (sum usage) {
+func (a *Allowance) expireLocked() {
 	now := time.Now()
-	maps.DeleteFunc(a.reports, func(_ string, r report) bool { return now.Sub(r.at) > reportLasts })
-	for _, r := range a.reports {
-		sum.rate += r.rate
-		sum.load += r.load
+	if now.Sub(a.expired) < expireEvery {
+		return
 	}
-	return sum
+	a.expired = now
+	for match, r := range a.reports {
+		if now.Sub(r.at) > reportLasts {
+			a.dropLocked(match)
+		}
+	}
+}
+
+func (a *Allowance) dropLocked(match string) {
+	r := a.reports[match]
+	a.sum.rate -= r.rate
+	a.sum.load -= r.load
+	delete(a.reports, match)
 }

@@ -47,3 +47,23 @@ func TestAllowanceBoundsTheRate(t *testing.T) {
 		}
 	})
 }
+
+// This takes minutes if each report goes through all others.
+func TestAllowanceOfManyLightMatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const matches = 40_000
+		a, light := Allowance{Cores: 4}, usage{nodeRate / 2 / matches, 2 * µs}
+		for i := range matches {
+			a.admit(fmt.Sprint(i), light)
+		}
+		for _, want := range []float64{0.5, 0.5, 0.25} { // half of them have ended
+			time.Sleep(reportEvery)
+			for i := range matches / 2 {
+				a.renew(fmt.Sprint(i), light)
+			}
+			if a.Used() != want {
+				t.Errorf("they use %v, want %v", a.Used(), want)
+			}
+		}
+	})
+}

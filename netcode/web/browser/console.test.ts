@@ -641,13 +641,13 @@ describe('support in the console', { concurrency: true }, () => {
   });
 
   test('a world is reset', async () => {
-    const id = await create('meadow');
+    const id = await create('glade');
     const { page, problems, panel } = await desk(390);
     await page.goto(`${page.url().split('#')[0]}#worlds/${id}`);
     await panel.getByRole('button', { name: 'Reset' }).click();
     await change(page, 'Reset the world', /was reset/, 'resetWorld', 'a new season');
     const { worlds } = await ask<WorldList>('GET', 'worlds');
-    assert.deepEqual(worlds.filter((m) => m.name === 'meadow').map((m) => m.match_id === id), [false]);
+    assert.deepEqual(worlds.filter((m) => m.name === 'glade').map((m) => m.match_id === id), [false]);
     assert.deepEqual(problems, []);
   });
 

@@ -332,14 +332,15 @@ func _test_sign_in() -> void:
 	var account := await _bo.sign_in("test", _id_token, false)
 	_check(account.name == "Ada" and not account.kept_progress and (await _bo.get_profile()).is_account, "signing in")
 	_bo.sign_out()
-	_check((await _bo.get_profile()).name == "Bob", "signing out returns to the guest")
+	var guest := await _bo.get_profile()
+	_check(guest.name == "Bob", "signing out returns to the guest")
 	_check((await _bo.sign_in("test", _id_token)).kept_progress and _bo.guest_token == "", "an account keeps progress")
 	_bo.player_name = "Countess"
 	await _bo.enter()
 	var later := OvertimeServer.new(_url)
 	later.account_token = _bo.account_token
 	var p := await later.get_profile()
-	_check(p.player_id == account.player_id and p.name == "Countess" and p.scores["names"] == 3,
+	_check(p.player_id == guest.player_id and p.name == "Countess" and p.scores["names"] == 3,
 			"a place renews the account's token")
 	_check(not (await later.delete_profile()).error and later.account_token == ""
 			and (await _bo.get_profile()).scores.is_empty(), "deleting the profile")

@@ -219,13 +219,14 @@ async Task SignIn()
     Account account = await bo.SignInAsync("test", idToken, keepProgress: false);
     Check(account is { Name: "Ada", KeptProgress: false } && (await bo.GetProfileAsync()).IsAccount, "signing in");
     bo.SignOut();
-    Check((await bo.GetProfileAsync()).Name == "Bob", "signing out returns to the guest");
+    Profile guest = await bo.GetProfileAsync();
+    Check(guest.Name == "Bob", "signing out returns to the guest");
     Check((await bo.SignInAsync("test", idToken)).KeptProgress && bo.GuestToken == "", "an account keeps progress");
     bo.PlayerName = "Countess";
     await bo.EnterAsync();
     var later = new Server(url) { AccountToken = bo.AccountToken };
     Profile p = await later.GetProfileAsync();
-    Check(p.PlayerId == account.PlayerId && p.Name == "Countess" && p.Scores["names"] == 3,
+    Check(p.PlayerId == guest.PlayerId && p.Name == "Countess" && p.Scores["names"] == 3,
         "a place renews the account's token");
     await later.DeleteProfileAsync();
     Check(later.AccountToken == "" && (await bo.GetProfileAsync()).Scores.Count == 0, "deleting the profile");

@@ -47,17 +47,17 @@ export interface Sheet {
 }
 
 export interface Hero {
-  readonly number: number;
   readonly x: number;
   readonly y: number;
+  readonly health: number;
+  readonly maxHealth: number;
+  readonly number: number;
   readonly faceX: number;
   readonly faceY: number;
   readonly swing: number;
   readonly dodge: number;
   readonly name: string;
   readonly hue: number;
-  readonly health: number;
-  readonly maxHealth: number;
   readonly score: number;
   readonly online: boolean;
   readonly leaving: boolean;
@@ -65,12 +65,12 @@ export interface Hero {
 }
 
 export interface Monster {
-  readonly id: number;
   readonly x: number;
   readonly y: number;
-  readonly kind: 'slime' | 'bat' | 'archer' | 'ogre' | 'lich';
   readonly health: number;
   readonly maxHealth: number;
+  readonly id: number;
+  readonly kind: 'slime' | 'bat' | 'archer' | 'ogre' | 'lich';
   readonly windUp: number;
   readonly reach: number;
 }

@@ -130,7 +130,9 @@ func (m *drillMatch) Step(t *game.Tick) {
 		in, _ := t.Input(r.Number)
 		r.X = (r.X + int32(in.Axes[0])*runnerSpeed/32767 + fieldSize) % fieldSize
 		r.Y = (r.Y + int32(in.Axes[1])*runnerSpeed/32767 + fieldSize) % fieldSize
-		if !m.Quiet && m.N%3 == 0 && r.Asked-r.Echoed < maxUnechoed {
+		// A new client on a held seat never gets the earlier questions, so further ones come even without an echo.
+		due := m.N%3 == 0 && r.Asked-r.Echoed < maxUnechoed || m.N%30 == 0
+		if !m.Quiet && due {
 			r.Asked++
 			t.Send(game.Own(r.Number), fmt.Append(nil, "command ", r.Asked))
 		}

@@ -123,7 +123,8 @@ func serve(cfg cluster.Config, config []byte) error {
 	if err := json.Unmarshal(config, &cfg); err != nil {
 		return err
 	}
-	if cfg.Data == "" && cfg.Store == "" { // not every game that it serves is measured with a store
+	// Not every game that it serves is measured with a store, and a node of a cluster has none in its folder.
+	if cfg.Store == "" && (cfg.Data == "" || cfg.Gossip != "") {
 		cfg.Store = "off"
 	}
 	n, err := cluster.Start(cfg)

@@ -41,7 +41,7 @@ const (
 // What a match may have instead of maxRate, maxState and maxLoadTicks, if its differences stay in the zone.
 const (
 	// ratePerCore is the bytes a second for each core that is saved. Sending or writing them takes a few percent of it.
-	ratePerCore = 16_000_000
+	ratePerCore = 32_000_000
 	// maxNearRate leaves a match seconds of room in the queues to its disk and its standby, also at twice the rate.
 	maxNearRate = 1_000_000
 	// statePerMicrosecond is the bytes of state for each microsecond of a tick's logic.
@@ -91,13 +91,14 @@ type Rule struct {
 	pause      time.Duration // after the next refusal
 
 	// The current window.
-	ticks int
-	sum   time.Duration
+	ticks    int
+	sum      time.Duration
+	smallest int // bytes of the state
 
 	// The row of windows with expensive logic.
-	windows   int
-	logic     time.Duration // of a tick, in the cheapest after the first
-	firstSize int           // of the state after the first
+	windows int
+	logic   time.Duration // of a tick, in the cheapest after the first
+	growth  growth
 
 	// The differences of this attempt.
 	samples, bytes int
@@ -147,6 +148,9 @@ func (r *Rule) Tick(logic time.Duration, size int) Step {
 	if r.step >= Load {
 		return r.step
 	}
+	if r.ticks == 0 || size < r.smallest {
+		r.smallest = size
+	}
 	r.sum += logic
 	if r.ticks++; r.ticks == r.window {
 		r.endWindow(size)
@@ -166,17 +170,18 @@ func (r *Rule) endWindow(size int) {
 		return
 	}
 	if r.windows++; r.windows == 1 {
-		r.firstSize = size
+		r.growth = growth{}
 	}
+	r.growth.add(r.smallest)
 	if r.windows <= 2 { // the logic may have begun in the middle of the first window, which then looks too cheap
 		r.logic = logic
 	}
 	r.logic = min(r.logic, logic)
-	growth := float64(max(0, size-r.firstSize)) / float64(r.windows*r.window) * float64(r.ticksIn(growthHorizon))
+	coming := r.growth.perWindow() * float64(r.ticksIn(growthHorizon)) / float64(r.window)
 	switch {
-	case float64(size)+growth > float64(r.stateLimit()):
+	case float64(size)+coming > float64(r.stateLimit()):
 		r.step = watch
-	case r.step == watch && r.windows >= watchWindows && r.wait == 0:
+	case r.step == watch && r.wait == 0:
 		r.step, r.diff = sample, math.MaxInt64
 		r.samples, r.bytes = 0, 0
 	}

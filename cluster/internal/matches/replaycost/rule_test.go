@@ -22,6 +22,7 @@ type match struct {
 	near              bool
 
 	logicAt func(tick int) time.Duration // replaces logic
+	extraAt func(tick int) int           // is added to size
 }
 
 // outcome is what a Rule has done with a match.
@@ -40,7 +41,11 @@ func (m match) play(length time.Duration, slowed func(time.Duration) time.Durati
 		if m.logicAt != nil {
 			logic = m.logicAt(tick)
 		}
-		switch r.Tick(slowed(logic), m.size+m.growth*tick/m.hz) {
+		size := m.size + m.growth*tick/m.hz
+		if m.extraAt != nil {
+			size += m.extraAt(tick)
+		}
+		switch r.Tick(slowed(logic), size) {
 		case sample:
 			o.spent += m.diff
 			r.Sampled(m.rate/m.hz, slowed(m.diff), 10-m.free, 10)
@@ -139,7 +144,7 @@ func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
 		"larger state":  {heavy.with(func(m *match) { m.size, m.diff = 800_000, 300*µs }), false},
 		"huge state":    {heavy.with(func(m *match) { m.size, m.logic = 3<<20, 20*ms }), false},
 		"huge rate":     {heavy.with(func(m *match) { m.rate, m.logic = 2*maxNearRate, 20*ms }), false},
-		"small saving":  {match{hz: 30, logic: 100 * µs, diff: 10 * µs, rate: 70_000}, false},
+		"small saving":  {match{hz: 30, logic: 100 * µs, diff: 10 * µs, rate: 100_000}, false},
 		"no saving":     {heavy.with(func(m *match) { m.rate, m.diff = 70_000, 600*µs }), false},
 		"slow load":     {heavy.with(func(m *match) { m.load = 20 * ms }), true},
 		"slower load":   {heavy.with(func(m *match) { m.load = 50 * ms }), false},
@@ -154,6 +159,25 @@ func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
 		at := c.play(10*time.Minute, quiet).switched
 		if (at != 0) != c.switches || c.switches && (at < 4*time.Second || at > 7*time.Second) {
 			t.Errorf("%s: switched after %v", name, at)
+		}
+	}
+}
+
+// The sizes are those of a survival game, whose players and history add 35 kB, and whose messages come and go.
+func TestOnlyLastingGrowthKeepsTheReplay(t *testing.T) {
+	for _, joined := range []int{12, 60, 300} { // the tick by which all have
+		for seed := range uint64(20) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			m := match{hz: 30, logic: 1100 * µs, diff: 140 * µs, rate: 400_000, size: 88_000, scripted: true, near: true}
+			m.extraAt = func(tick int) int { return 35_000*min(tick, joined)/joined + rng.IntN(3)*2000 + rng.IntN(300) }
+			settled := time.Duration(joined) * time.Second / 30
+			if at := m.play(time.Minute, quiet).switched; at == 0 || at > settled+6*time.Second {
+				t.Errorf("joined by tick %d, seed %d: switched after %v", joined, seed, at)
+			}
+			m.growth = 5000
+			if at := m.play(time.Hour, quiet).switched; at != 0 {
+				t.Errorf("joined by tick %d, seed %d: a growing state switched after %v", joined, seed, at)
+			}
 		}
 	}
 }

@@ -99,6 +99,7 @@ func TestAResponseIsLimitedByItsProgress(t *testing.T) {
 		}
 		stalled := time.Now()
 		time.Sleep(time.Hour)
+		synctest.Wait()
 		if waited := cut.Sub(stalled); waited <= 0 || waited > answerTime {
 			t.Errorf("a client that reads no more is cut off after %v", waited)
 		}
@@ -146,6 +147,7 @@ func TestARouteKeepsItsOwnDeadlines(t *testing.T) {
 			took = time.Since(began)
 		})
 		time.Sleep(3 * time.Hour)
+		synctest.Wait()
 		if took != 2*time.Hour {
 			t.Errorf("it has waited for %v", took)
 		}

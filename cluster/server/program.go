@@ -59,7 +59,7 @@ type Command struct {
 type Process struct {
 	Env     []string         // NAME=value
 	Stdout  io.Writer        // results
-	Stderr  io.Writer        // progress, logs and errors
+	Stderr  io.Writer        // progress, logs and errors; must be safe for concurrent use, as os.Stderr is
 	Signals <-chan os.Signal // the first requests a graceful shutdown, the second an immediate one; may be nil
 	Hangups <-chan os.Signal // each requests a reload, or reports that the terminal was closed; may be nil
 

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
 	"github.com/overtime-server/overtime/game"
@@ -76,7 +77,7 @@ func TestServeChoosesADataFolder(t *testing.T) {
 				got = *cfg.(*cluster.Config)
 				signals <- syscall.SIGTERM
 			}}}
-		var log bytes.Buffer
+		var log logtest.Buffer
 		code := p.Run(Process{Stderr: &log, Signals: signals}, strings.Fields(c.flags))
 		if code != exitOK || got.Data != c.want || got.Durable != (c.want != "" && c.flags != "--durable=false") {
 			t.Errorf("%q: exit code %d, folder %q, durable %t:\n%s", c.flags, code, got.Data, got.Durable, &log)

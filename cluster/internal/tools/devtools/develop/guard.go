@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -244,10 +245,12 @@ func (g *guarded) Stalled() bool { return g.still }
 // attempt runs a tick in a goroutine that can be given up, and returns the state after it, or what went wrong. What cannot be shown or saved is no
 // good tick either.
 func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
-	var givenUp atomic.Bool // then a Step that still runs must not reach the match
+	var mu sync.Mutex // held during each call of the host
+	givenUp := false  // then a Step that still runs must not reach the match
 	host := t.Host
-	effects := &tentative{HostProxy: loop.HostProxy{To: func() game.Host {
-		if givenUp.Load() {
+	effects := &tentative{HostProxy: loop.HostProxy{Done: mu.Unlock, To: func() game.Host {
+		mu.Lock()
+		if givenUp {
 			panic("given up")
 		}
 		return host
@@ -273,7 +276,9 @@ func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 		return saved, nil
 	}
 	if errors.Is(err, sandbox.ErrStuck) {
-		givenUp.Store(true)
+		mu.Lock()
+		givenUp = true
+		mu.Unlock()
 		g.rows = nil
 	}
 	return nil, fmt.Errorf("tick %d: %w", t.N, err)

@@ -107,6 +107,20 @@ func TestFailingRulesHoldStill(t *testing.T) {
 	}
 }
 
+// slowText takes longer to print than a Step may take.
+type slowText struct{}
+
+func (slowText) String() string { time.Sleep(stuck * 3 / 2); return "" }
+
+func TestAStepIsGivenUpWhileItFormatsALogLine(t *testing.T) {
+	_, told := developed(t, definition(func(_ *rules, t *game.Tick) {
+		t.Log("line", "text", slowText{})
+	}), order(t, 1), nil, 2)
+	if len(told) != 1 || !strings.Contains(told[0], "tick 1: the game logic does not return") {
+		t.Errorf("the author was told %q", told)
+	}
+}
+
 // What the build before has saved is loaded as far as it goes, and the author hears what is not as it was.
 func TestStatesOfTheBuildBefore(t *testing.T) {
 	for state, want := range map[string]struct{ told, match string }{

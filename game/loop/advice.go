@@ -11,7 +11,7 @@ const largeJSON = 10_000
 
 // reportLargeJSON points to the binary encoder, once for all matches that share a Stats.
 func (m *Match) reportLargeJSON() {
-	state := m.core.state().rope.Bytes // JSON has no pieces
+	state := m.core.State().rope.Bytes // JSON has no pieces
 	state = state[m.core.worldAt:]
 	if len(state) < largeJSON || m.cfg.Stats.sawLarge.Load() || m.cfg.Stats.sawLarge.Swap(true) || !json.Valid(state) {
 		return

@@ -17,13 +17,13 @@ func (c *Core) hashesByParts() bool { return c.def.Collections && c.has(behavior
 // Hash returns the 64-bit state hash of the saved bytes, without large saves and diagnostics. It is XXH64, or two CRCs
 // for a game with game.Def.Collections.
 func (c *Core) Hash() uint64 {
-	state := c.state()
+	state := c.State()
 	return c.hash(state, c.hashedAt)
 }
 
 // GameHash returns a hash of the game's own part of the state, which does not change merely because ticks pass.
 func (c *Core) GameHash() uint64 {
-	state := c.state()
+	state := c.State()
 	return c.hash(state, c.worldAt)
 }
 

@@ -34,7 +34,7 @@ func (m *Match) StateSize() int { return int(m.saveSize.Load()) }
 
 // checkLimits is called after a tick was applied. collected says that m.rows are those of this tick.
 func (m *Match) checkLimits(collected bool) error {
-	saved := m.core.state().Len()
+	saved := m.core.State().Len()
 	m.saveSize.Store(int64(saved))
 	size := stateSize{bytes: saved - m.core.worldAt}
 	if saved > journal.MaxState && saved > m.before.Len() {

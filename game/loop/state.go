@@ -46,20 +46,28 @@ func (s *State) Swap(b []byte) (spare []byte) {
 
 // Set makes s a copy of another state.
 func (s *State) Set(from *State) {
-	if from.isFlat { // whoever needed those bytes will need these
-		s.Swap(CopyState(s.rope.Bytes, from.flat.Bytes))
-		return
-	}
 	s.Swap(CopyState(s.rope.Bytes, from.rope.Bytes))
 	s.rope.Pieces = append(s.rope.Pieces, from.rope.Pieces...)
+}
+
+// A StatePart is a stretch of the bytes of two states: so many Shared bytes, or else the Old and the New ones.
+type StatePart = rope.Part
+
+// Compare visits all bytes of s and of an earlier state in order. What their collections share is not encoded.
+func (s *State) Compare(old *State, visit func(StatePart)) {
+	if s.rope.Resembles(&old.rope) {
+		s.rope.Compare(&old.rope, visit)
+	} else {
+		visit(StatePart{Old: old.Bytes(), New: s.Bytes()})
+	}
 }
 
 // CopyState returns a copy of what [Core.Save] has returned, in the memory of old, which is empty or an earlier state.
 // It does not copy large saves that old has already.
 func CopyState(old, state []byte) []byte { return codec.CopyState(old, state) }
 
-// state returns the saved state, which is valid until the next Apply or Load.
-func (c *Core) state() *State {
+// State returns the saved state, for reading only. It is valid until the next Apply or Load.
+func (c *Core) State() *State {
 	if c.savedFor == c.tick && c.tick != 0 {
 		return &c.saved
 	}
@@ -80,18 +88,18 @@ func (c *Core) state() *State {
 	}
 	if c.saved.Len() > journal.MaxState && c.diagnostics.data != "" { // see diagnostics_state.go
 		c.diagnostics = savedDiagnostics{}
-		return c.state()
+		return c.State()
 	}
 	c.savedFor = c.tick
 	return &c.saved
 }
 
 // Save returns the whole state as bytes, valid until the next Apply or Load.
-func (c *Core) Save() []byte { return c.state().Bytes() }
+func (c *Core) Save() []byte { return c.State().Bytes() }
 
 // TakeState puts the saved state into s, for the caller to keep. The core reuses the memory that s had.
 func (c *Core) TakeState(s *State) {
-	c.state()
+	c.State()
 	*s, c.saved, c.savedFor = c.saved, *s, 0
 }
 

@@ -57,7 +57,7 @@ func Try(cfg Config, players int) (Cost, error) {
 		if len(times) >= minTrialTicks && start.Sub(began) > budget || m.try(&rec) != nil || m.core.RoundEnded() {
 			break
 		}
-		times, sizes = append(times, max(0, time.Since(start)-m.takeWaiting())), append(sizes, m.core.state().Len())
+		times, sizes = append(times, max(0, time.Since(start)-m.takeWaiting())), append(sizes, m.core.State().Len())
 	}
 	if len(times) == 0 {
 		return Cost{}, nil

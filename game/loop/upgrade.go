@@ -143,7 +143,7 @@ func (c *Core) migrate(m game.Migration) error {
 // A later format needs some more bytes, so a state that is nearly full keeps its own if the game can do with that.
 func (c *Core) Raise(f journal.Format) bool {
 	const room = 1 << 20 // bytes
-	if c.head.Format < f && c.has(behavior.OptionalFeatures) && c.state().Len() > journal.MaxState-room {
+	if c.head.Format < f && c.has(behavior.OptionalFeatures) && c.State().Len() > journal.MaxState-room {
 		f = c.head.Format
 	}
 	f = max(f, neededFormat(&c.def))

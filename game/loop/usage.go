@@ -14,7 +14,7 @@ type Usage struct {
 }
 
 // Usage returns what the core has taken. It saves the state, unless that has been hashed since the last Apply.
-func (c *Core) Usage() Usage { return Usage{Tick: c.tickTook, New: c.newTook, State: c.state().Len()} }
+func (c *Core) Usage() Usage { return Usage{Tick: c.tickTook, New: c.newTook, State: c.State().Len()} }
 
 // Scripted reports whether the game's handlers run in an engine, as those in TypeScript do. Usage.Tick then includes
 // the cost of calling it.

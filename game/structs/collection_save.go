@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"reflect"
-	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -38,27 +37,34 @@ func (s *step) AppendPiece(b []byte, root any, earlier rope.Encoded) []byte {
 		return append(b, earlier.Bytes...)
 	}
 	old, _ := earlier.Value.(*btree.Page)
-	return s.appendChanged(b, root.(*btree.Page), old, earlier.Bytes, new(encoder))
+	saved, e := earlier.Bytes, new(encoder)
+	btree.Compare(old, root.(*btree.Page), func(shared *btree.Page) {
+		n := s.sum(shared, e).Len
+		b, saved = append(b, saved[:n]...), saved[n:]
+	}, func(old, now []*btree.Page) {
+		for _, leaf := range old {
+			saved = saved[s.sum(leaf, e).Len:]
+		}
+		b = s.appendPages(b, now, e)
+	})
+	return b
 }
 
-// appendChanged is appendPage, but copies what the page shares with an old one from the bytes of that. old may be nil.
-func (s *step) appendChanged(b []byte, p, old *btree.Page, saved []byte, e *encoder) []byte {
-	if p == old {
-		return append(b, saved...)
-	}
-	if old == nil || old.Children == nil || p.Children == nil {
-		return s.appendPage(b, p, e)
-	}
-	for i, child := range p.Children {
-		k := slices.Index(old.Children, child)
-		if k < 0 { // it has most likely replaced this one
-			k = min(i, len(old.Children)-1)
-		}
-		rest := saved
-		for _, before := range old.Children[:k] {
-			rest = rest[s.sum(before, e).Len:]
-		}
-		b = s.appendChanged(b, child, old.Children[k], rest[:s.sum(old.Children[k], e).Len], e)
+// ComparePiece implements rope.Encoder.
+func (s *step) ComparePiece(root, earlier any, visit func(rope.Part)) {
+	var changed rope.Part
+	e := new(encoder)
+	btree.Compare(earlier.(*btree.Page), root.(*btree.Page), func(shared *btree.Page) {
+		visit(rope.Part{Shared: s.sum(shared, e).Len})
+	}, func(old, now []*btree.Page) {
+		changed.Old, changed.New = s.appendPages(changed.Old[:0], old, e), s.appendPages(changed.New[:0], now, e)
+		visit(changed)
+	})
+}
+
+func (s *step) appendPages(b []byte, pages []*btree.Page, e *encoder) []byte {
+	for _, p := range pages {
+		b = s.appendPage(b, p, e)
 	}
 	return b
 }

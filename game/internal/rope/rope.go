@@ -26,6 +26,8 @@ type Piece struct {
 type Encoder interface {
 	// AppendPiece appends the encoding of a value. It may copy what that shares with an earlier one.
 	AppendPiece(b []byte, value any, earlier Encoded) []byte
+	// ComparePiece visits the encodings of a value and of an earlier one in order.
+	ComparePiece(value, earlier any, visit func(Part))
 }
 
 // Encoded is the value of a piece with its encoding. The zero Encoded is none.

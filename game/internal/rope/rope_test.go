@@ -23,6 +23,10 @@ func (v verbatim) AppendPiece(b []byte, value any, earlier Encoded) []byte {
 	return append(b, value.([]byte)...)
 }
 
+func (verbatim) ComparePiece(value, earlier any, visit func(Part)) {
+	visit(Part{Old: earlier.([]byte), New: value.([]byte)})
+}
+
 func TestRopeEqualsItsBytesWhereverItIsCut(t *testing.T) {
 	source := rand.NewChaCha8([32]byte{})
 	random := rand.New(source)

@@ -9,6 +9,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/results"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 const magic = "OVTMTCH\x01"
@@ -83,11 +84,11 @@ type Encoder struct {
 
 	hz     uint32
 	differ statediff.Differ
-	base   []byte // state of the last snapshot or diff
-	tick   uint32 // of base
-	size   int    // bytes of the block that holds base
-	since  int    // bytes of records after it
-	diffs  int    // in the file
+	base   loop.State // of the last snapshot or diff
+	tick   uint32     // of base
+	size   int        // bytes of the block that holds base
+	since  int        // bytes of records after it
+	diffs  int        // in the file
 }
 
 // Seconds between two diffs. Within these bounds, diffs take no more room than the records between them.
@@ -104,26 +105,26 @@ const (
 
 // SlowToRead reports whether the file should be started again, so that it does not prolong a restart.
 func (e *Encoder) SlowToRead() bool {
-	return e.diffs > maxDiffs && int64(e.diffs)*int64(len(e.base)) > maxCopiedBytes
+	return e.diffs > maxDiffs && int64(e.diffs)*int64(e.base.Len()) > maxCopiedBytes
 }
 
 // AppendStart appends the start of a file with a state.
-func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick uint32, state []byte) []byte {
-	e.hz, e.base, e.tick, e.size, e.since = uint32(h.Hz), append(e.base[:0], state...), tick, len(state), 0
+func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick uint32, state *loop.State) []byte {
+	e.hz, e.tick, e.size, e.since = uint32(h.Hz), tick, state.Len(), 0
 	e.diffs = 0
-	return AppendState(b, d, h, tick, state)
+	e.base.Set(state)
+	return AppendState(b, d, h, tick, state.Bytes())
 }
 
-// AppendTick appends a tick. With diff, reading it back does not depend on the game's code. It calls state only if
-// it needs the state after the tick.
-func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state func() []byte, diff bool) []byte {
+// AppendTick appends a tick, given the state after it. With diff, reading it back does not depend on the game's code.
+func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state *loop.State, diff bool) []byte {
 	start, age := len(b), rec.Tick-e.tick
 	diff = diff || rec.Skips() // its list of events may not fit another version of the game
 	if e.Records && !diff && age < maxDiffAge*e.hz && (age < minDiffAge*e.hz || e.since < e.size) {
 		b = appendRecord(b, rec)
 		e.since += len(b) - start
 	} else {
-		b = e.AppendDiff(b, rec.Tick, state())
+		b = e.AppendDiff(b, rec.Tick, state)
 	}
 	return b
 }
@@ -132,12 +133,13 @@ func (e *Encoder) AppendTick(b []byte, rec *journal.Record, state func() []byte,
 func (e *Encoder) StateTick() uint32 { return e.tick }
 
 // AppendDiff appends the state after any later tick.
-func (e *Encoder) AppendDiff(b []byte, tick uint32, state []byte) []byte {
+func (e *Encoder) AppendDiff(b []byte, tick uint32, state *loop.State) []byte {
 	start := len(b)
 	b = blockfile.AppendFunc(b, kindDiff, func(b []byte) []byte {
-		return e.differ.Append(binary.LittleEndian.AppendUint32(b, tick), e.base, state)
+		return e.differ.AppendState(binary.LittleEndian.AppendUint32(b, tick), &e.base, state)
 	})
-	e.base, e.tick, e.size, e.since = append(e.base[:0], state...), tick, len(b)-start, 0
+	e.base.Set(state)
+	e.tick, e.size, e.since = tick, len(b)-start, 0
 	e.diffs++
 	return b
 }

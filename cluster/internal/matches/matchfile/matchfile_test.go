@@ -71,7 +71,7 @@ func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int,
 		return AppendClock(AppendMarker(nil, &d), sampleTime.Add(5*time.Second)), nil, nil
 	}
 	e := Encoder{Records: records}
-	file = e.AppendStart(nil, &d, &header, 0, core.Save())
+	file = e.AppendStart(nil, &d, &header, 0, core.State())
 	ends, hashes = []int{len(file)}, []uint64{core.Hash()}
 	for tick := uint32(1); tick <= sampleTicks; tick++ {
 		rec := &journal.Record{Tick: tick}
@@ -83,7 +83,7 @@ func sampleFile(t testing.TB, as Status, records bool) (file []byte, ends []int,
 			t.Fatal(err)
 		}
 		rec.Hash = core.Hash()
-		file = e.AppendTick(file, rec, core.Save, false)
+		file = e.AppendTick(file, rec, core.State(), false)
 		ends, hashes = append(ends, len(file)), append(hashes, rec.Hash)
 	}
 	file = appendJSON(file, kindEvent, results.Event{ID: "spooled", Tick: 49})
@@ -120,11 +120,11 @@ func TestManyDiffsOfALargeStateAreSlowToRead(t *testing.T) {
 	}{{1000, 100_000, false}, {16 << 20, 500, false}, {2 << 20, 2000, true}} {
 		state, e := make([]byte, c.size), Encoder{}
 		e.diffs = c.diffs
-		e.AppendDiff(nil, 1, state)
+		e.AppendDiff(nil, 1, loop.StateOf(state))
 		if e.SlowToRead() != c.want {
 			t.Errorf("%+v", c)
 		}
-		e.AppendStart(nil, &Description{}, &journal.Header{}, 1, state)
+		e.AppendStart(nil, &Description{}, &journal.Header{}, 1, loop.StateOf(state))
 		if e.SlowToRead() {
 			t.Errorf("%+v: a new file is slow", c)
 		}
@@ -203,9 +203,9 @@ func TestEveryFlippedByteIsNoticed(t *testing.T) {
 // Another version of the game may fail on a record that skips events, so a file must not depend on one.
 func TestTickThatSkipsEventsIsADifference(t *testing.T) {
 	e, header := Encoder{Records: true}, journal.Header{Game: "adder", Hz: 10, Every: 1, Seats: 2}
-	file := e.AppendStart(nil, &Description{Status: Running}, &header, 0, []byte("before"))
+	file := e.AppendStart(nil, &Description{Status: Running}, &header, 0, loop.StateOf([]byte("before")))
 	rec := journal.Record{Tick: 1, Events: []journal.Event{{Kind: journal.EventSkip}}}
-	f, err := Decode(e.AppendTick(file, &rec, func() []byte { return []byte("after") }, false))
+	f, err := Decode(e.AppendTick(file, &rec, loop.StateOf([]byte("after")), false))
 	if err != nil || len(f.Records) > 0 || string(f.State) != "after" {
 		t.Errorf("state %q, %d records: %v", f.State, len(f.Records), err)
 	}

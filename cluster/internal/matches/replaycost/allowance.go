@@ -60,10 +60,15 @@ func (a *Allowance) maxLoad() time.Duration {
 	return time.Duration(max(1, a.Cores) * float64(loadPerCore))
 }
 
-// admit reports whether a match may switch to differences, and counts it if so.
-func (a *Allowance) admit(match string, u usage) bool {
+// admit reports whether a match may switch to differences, and counts it if so. Matches whose ticks have little logic
+// leave half of the budget to those that save more with it.
+func (a *Allowance) admit(match string, u usage, logic time.Duration) bool {
+	limit := usage{admittedRate, a.maxLoad()}
+	if logic < heavyLogic {
+		limit = usage{limit.rate / 2, limit.load / 2}
+	}
 	return a.take(match, u, func(sum usage) bool {
-		return sum.rate <= admittedRate && (u.load == 0 || sum.load <= a.maxLoad())
+		return sum.rate <= limit.rate && (u.load == 0 || sum.load <= limit.load)
 	})
 }
 

@@ -10,13 +10,13 @@ import (
 func TestAllowanceBoundsTheLoadsOfAFailover(t *testing.T) {
 	a, slow := Allowance{Cores: 2}, usage{load: 20 * ms}
 	admitted := 0
-	for a.admit(fmt.Sprint(admitted), slow) {
+	for a.admit(fmt.Sprint(admitted), slow, ms) {
 		admitted++
 	}
 	if admitted != 5 || a.Used() != 1 {
 		t.Errorf("%d matches use %v", admitted, a.Used())
 	}
-	if !a.renew("taken over", slow) || !a.admit("on a disk", usage{rate: 1}) {
+	if !a.renew("taken over", slow) || !a.admit("on a disk", usage{rate: 1}, ms) {
 		t.Error("the loads refuse a match that has switched, or has no standby")
 	}
 }
@@ -25,7 +25,7 @@ func TestAllowanceBoundsTheRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var a Allowance
 		admitted := 0
-		for a.admit(fmt.Sprint(admitted), usage{rate: maxNearRate}) {
+		for a.admit(fmt.Sprint(admitted), usage{rate: maxNearRate}, ms) {
 			admitted++
 		}
 		if admitted != admittedRate/maxNearRate || a.Used() != 0.75 {
@@ -48,13 +48,31 @@ func TestAllowanceBoundsTheRate(t *testing.T) {
 	})
 }
 
+func TestLightMatchesLeaveRoomForHeavyOnes(t *testing.T) {
+	for _, u := range []usage{{rate: admittedRate / 100}, {load: loadPerCore / 100}} {
+		var a Allowance
+		admitted := 0
+		for _, c := range []struct {
+			logic time.Duration
+			want  int
+		}{{50 * µs, 50}, {ms, 100}} {
+			for a.admit(fmt.Sprint(admitted), u, c.logic) {
+				admitted++
+			}
+			if admitted != c.want {
+				t.Errorf("%+v: %d are admitted after those with %v of logic", u, admitted, c.logic)
+			}
+		}
+	}
+}
+
 // This takes minutes if each report goes through all others.
 func TestAllowanceOfManyLightMatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const matches = 40_000
 		a, light := Allowance{Cores: 4}, usage{nodeRate / 2 / matches, 2 * µs}
 		for i := range matches {
-			a.admit(fmt.Sprint(i), light)
+			a.admit(fmt.Sprint(i), light, ms)
 		}
 		for _, want := range []float64{0.5, 0.5, 0.25} { // half of them have ended
 			time.Sleep(reportEvery)

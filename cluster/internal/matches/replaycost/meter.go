@@ -1,11 +1,9 @@
 package replaycost
 
 import (
-	"bytes"
 	"math"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/matches/statediff"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
@@ -164,13 +162,16 @@ func (m *Meter) usage(rate int, reach Reach) usage {
 func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
 	m.rule.near = reach == Disk || reach == Near
 	used := c.Usage()
+	if m.rule.near && c.Stepped() && c.Scripted() {
+		used.Tick += engineCall
+	}
 	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
 	case step == sample && m.sampler == nil:
-		m.sampler = &sampler{base: bytes.Clone(c.Save())}
+		m.sampler = newSampler(c.State(), reach)
 		return None
 	case step == sample:
-		size, took := m.sampler.take(c)
+		size, took := m.sampler.take(c.State())
 		if step = m.rule.Sampled(size, took, seatsTaken(c), c.Header().Seats); step == Load {
 			m.check = newCheck(m.def, c, m.rule.LoadLimit())
 		}
@@ -188,7 +189,7 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
 	}
 	change := ToDifferences
 	if m.rule.onlyNearby(m.load) {
-		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(m.rule.rate(), reach)) {
+		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(m.rule.rate(), reach), m.rule.logic) {
 			m.rule.refuse(loadPause * m.load)
 			return None
 		}
@@ -205,21 +206,4 @@ func seatsTaken(c *loop.Core) (taken int) {
 		}
 	}
 	return taken
-}
-
-// sampler does for a tick what an owner and its standby do with differences.
-type sampler struct {
-	differ              statediff.Differ
-	base, diff, applied []byte
-}
-
-// take returns the size of the difference from the state of the last call, and the time of all that.
-func (s *sampler) take(c *loop.Core) (size int, took time.Duration) {
-	began := time.Now()
-	state := c.Save()
-	s.diff = s.differ.Append(s.diff[:0], s.base, state)
-	s.applied, _ = statediff.Apply(s.applied[:0], s.base, s.diff, len(state)) // it was just made
-	loop.StateHash(s.applied)
-	s.base = append(s.base[:0], state...)
-	return len(s.diff), time.Since(began)
 }

@@ -40,6 +40,9 @@ const (
 
 // What a match may have instead of maxRate, maxState and maxLoadTicks, if its differences stay in the zone.
 const (
+	// engineCall is added to the logic of each tick that runs in an engine. It stands for what the tick's measured time
+	// leaves out: the pipes, and that two processes wake with cold caches.
+	engineCall = 35 * time.Microsecond
 	// ratePerCore is the bytes a second for each core that is saved. Sending or writing them takes a few percent of it.
 	ratePerCore = 32_000_000
 	// maxNearRate leaves a match seconds of room in the queues to its disk and its standby, also at twice the rate.

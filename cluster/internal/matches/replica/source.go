@@ -195,7 +195,7 @@ func (s *Source) Checkpoint(tick uint32, state []byte) {
 	s.CheckpointState(tick, loop.StateOf(state))
 }
 
-// CheckpointState is Checkpoint. It encodes the state only for a snapshot or a difference. Implements loop.LazyReplica.
+// CheckpointState is Checkpoint. It encodes all of the state only for a snapshot. Implements loop.LazyReplica.
 func (s *Source) CheckpointState(tick uint32, state *loop.State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -224,7 +224,7 @@ func (s *Source) addDiff(state *loop.State) {
 	case !s.save.ok || s.save.tick != s.end:
 		s.cut()
 	default:
-		body := s.differ.Append(s.tail.buffer(), s.save.state.Bytes(), state.Bytes())
+		body := s.differ.AppendState(s.tail.buffer(), &s.save.state, state)
 		s.diffBytes.Add(int64(len(body)))
 		if !s.fits(body) {
 			s.cut()

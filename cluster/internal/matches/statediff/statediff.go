@@ -9,6 +9,7 @@ import (
 	"math/bits"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/binread"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // A difference turns one saved state into the next. It is
@@ -29,42 +30,135 @@ const (
 	diffBlock = 16 // bytes of the old state that the table knows by one entry
 	diffRun   = 4  // equal bytes that are worth ending a literal for
 	diffLost  = 32 // unequal bytes after which the table is asked
+
+	maxKeptLiteral = 64 << 10 // bytes of a buffer that is used again
 )
 
-// Differ makes differences. It keeps its table between calls; the zero value is ready.
+// Where similar rows or frames have moved, as in the history for lag compensation, each agrees with its neighbour often
+// enough to look like one that has changed a little. So after some bytes of difference, the table is asked anyway.
+const (
+	minPatience, maxPatience = 32, 256 // those bytes; they double while it knows nothing better
+	oldPerPatience           = 128     // the first time waits longer for a larger state, whose table costs more
+	longCopy                 = 128     // bytes that are better
+)
+
+// Differ makes differences. It keeps its memory between calls; the zero value is ready.
 type Differ struct {
-	table []int32 // place of a block in the old state plus 1, by hash
+	table []int32 // place of a block in the old bytes plus 1, by hash
 	shift uint
-	built bool // for the old state of this call
+	built bool // for the old bytes of this part
+
+	// The difference in progress.
+	out     []byte
+	literal []byte // that the last parts have ended with, and is not in out yet
+	place   int    // in the old state, after the last copy in out
+	copying int    // bytes of that copy, whose number is not in out yet
+	passed  int    // bytes of the old state in the parts so far
 }
 
 // Append appends the difference from old to now to b.
 func (d *Differ) Append(b, old, now []byte) []byte {
+	d.begin(b, len(now))
+	d.add(loop.StatePart{Old: old, New: now})
+	return d.end()
+}
+
+// AppendState is Append for the bytes of two states. Its cost does not grow with what their collections share.
+func (d *Differ) AppendState(b []byte, old, now *loop.State) []byte {
+	d.begin(b, now.Len())
+	now.Compare(old, d.add)
+	return d.end()
+}
+
+func (d *Differ) begin(b []byte, length int) {
+	d.out, d.literal = binary.AppendUvarint(b, uint64(length)), d.literal[:0]
+	d.place, d.copying, d.passed = 0, 0, 0
+}
+
+func (d *Differ) add(p loop.StatePart) {
+	if p.Shared > 0 {
+		d.copyAfter(nil, d.passed, p.Shared)
+		d.passed += p.Shared
+		return
+	}
 	d.built = false
-	b = binary.AppendUvarint(b, uint64(len(now)))
+	old, now := p.Old, p.New
 	from := 0 // in now: what is before it has been written
 	at := 0   // place in old that goes with from
+	patience := max(minPatience, len(old)/oldPerPatience)
+	doubtAt := len(d.out) + patience
 	for from < len(now) {
 		lit, place := d.next(old, now, from, at)
-		b = append(binary.AppendUvarint(b, uint64(lit-from)), now[from:lit]...)
 		if lit == len(now) {
+			d.literal = append(d.literal, now[from:]...)
 			break
 		}
 		n := common(old[place:], now[lit:])
-		b = binary.AppendVarint(b, int64(place-(at+lit-from)))
-		b = binary.AppendUvarint(b, uint64(n))
+		if n < longCopy && len(d.out) >= doubtAt {
+			patience = min(2*patience, maxPatience)
+			if i, p, long := d.findLong(old, now, lit); long > 0 {
+				lit, place, n = i, p, long
+				patience = minPatience
+			}
+			doubtAt = len(d.out) + patience
+		}
+		d.copyAfter(now[from:lit], d.passed+place, n)
 		from, at = lit+n, place+n
 	}
+	d.passed += len(old)
+}
+
+// copyAfter adds a literal, and then n bytes from a place in the old state.
+func (d *Differ) copyAfter(literal []byte, place, n int) {
+	length := len(d.literal) + len(literal)
+	if length > 0 || place != d.place || d.copying == 0 {
+		d.addLiteral(literal)
+		d.out = binary.AppendVarint(d.out, int64(place-(d.place+length)))
+	}
+	d.place = place + n
+	d.copying += n
+}
+
+// addLiteral ends the last copy, and adds the literal that waits with some more bytes.
+func (d *Differ) addLiteral(more []byte) {
+	d.endCopy()
+	d.out = binary.AppendUvarint(d.out, uint64(len(d.literal)+len(more)))
+	d.out, d.literal = append(append(d.out, d.literal...), more...), d.literal[:0]
+}
+
+func (d *Differ) endCopy() {
+	if d.copying > 0 {
+		d.out, d.copying = binary.AppendUvarint(d.out, uint64(d.copying)), 0
+	}
+}
+
+func (d *Differ) end() (b []byte) {
+	if len(d.literal) > 0 {
+		d.addLiteral(nil)
+	}
+	d.endCopy()
+	if cap(d.literal) > maxKeptLiteral {
+		d.literal = nil
+	}
+	b, d.out = d.out, nil
 	return b
 }
 
 // next finds where the literal that begins at from ends, and the place in old that continues from there.
 func (d *Differ) next(old, now []byte, from, at int) (lit, place int) {
 	shift := at - from
+	if at < len(old) {
+		if old[at] == now[from] {
+			return from, at
+		}
+		if n, ok := shortLiteral(old[at:], now[from:]); ok {
+			return from + n, at + n
+		}
+	}
 	for i := from; i < len(now); i++ {
 		if p := i + shift; p >= 0 && p < len(old) && old[p] == now[i] {
 			n := common(old[p:], now[i:])
-			if n >= diffRun || i+n == len(now) || i == from {
+			if n >= diffRun || i+n == len(now) {
 				return i, p
 			}
 		}
@@ -75,6 +169,34 @@ func (d *Differ) next(old, now []byte, from, at int) (lit, place int) {
 		}
 	}
 	return len(now), 0
+}
+
+// shortLiteral returns the bytes before the first diffRun equal ones, if it finds those without reaching diffLost. It
+// tests five places at once, since a state with many moving things is mostly such literals.
+func shortLiteral(old, now []byte) (n int, ok bool) {
+	const low, step = 0x7f7f7f7f7f7f7f7f, 8 - diffRun + 1
+	for end := min(len(old), len(now), diffLost); n+8 <= end; n += step {
+		x := binary.LittleEndian.Uint64(old[n:]) ^ binary.LittleEndian.Uint64(now[n:])
+		equal := ^((x&low + low) | x | low) // the top bit of each byte that is
+		if runs := equal & (equal >> 8) & (equal >> 16) & (equal >> 24); runs != 0 {
+			return n + bits.TrailingZeros64(runs)/8, true
+		}
+	}
+	return 0, false
+}
+
+// findLong looks for a long copy that begins soon after a place in now. n is 0 if there is none.
+func (d *Differ) findLong(old, now []byte, from int) (lit, place, n int) {
+	for i := from; i < from+2*diffBlock; i++ { // two blocks, since one may have lost its entry to another
+		p, ok := d.find(old, now, i)
+		if !ok {
+			continue
+		}
+		if n := common(old[p:], now[i:]); n >= longCopy {
+			return i, p, n
+		}
+	}
+	return 0, 0, 0
 }
 
 // find looks for a block of old that equals now at i.

@@ -2,6 +2,7 @@ package statediff
 
 import (
 	"bytes"
+	"math/rand/v2"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -56,6 +57,29 @@ func TestDiffIsSmall(t *testing.T) {
 	}
 }
 
+// The history for lag compensation loses its oldest frame in each tick, and the frames differ in few bytes.
+func TestDiffFindsFramesThatHaveMoved(t *testing.T) {
+	const rows, size, frames = 150, 24, 16
+	frame, random := make([]byte, rows*size), rand.NewChaCha8([32]byte{})
+	_, _ = random.Read(frame) // never fails
+	var history []byte
+	for range frames + 1 {
+		for row := range rows {
+			_, _ = random.Read(frame[row*size:][:4])
+		}
+		history = append(history, frame...)
+	}
+	old, now := history[:frames*len(frame)], history[len(frame):]
+	var d Differ
+	diff := d.Append(nil, old, now)
+	if got, err := Apply(nil, old, diff, len(now)); err != nil || !bytes.Equal(got, now) {
+		t.Fatal(err)
+	}
+	if len(diff) > len(frame) {
+		t.Errorf("%d bytes for a new frame of %d", len(diff), len(frame))
+	}
+}
+
 func replace(b []byte, at, n int) []byte {
 	b = bytes.Clone(b)
 	for i := range n {
@@ -97,4 +121,15 @@ func TestCommonFindsEveryPosition(t *testing.T) {
 			t.Fatalf("difference at %d: found at %d, and the end at %d", at, got, short)
 		}
 	}
+}
+
+func TestShortLiteralEndsAtTheFirstRun(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		now := rapid.SliceOfN(rapid.SampledFrom([]byte{0, 0, 0, 1, 0x7f, 0x80, 0xff}), 0, 50).Draw(t, "now")
+		want := bytes.Index(now, make([]byte, diffRun))
+		n, ok := shortLiteral(make([]byte, len(now)), now)
+		if ok && n != want || !ok && want >= 0 && want+8 <= min(len(now), diffLost) {
+			t.Fatalf("got %d, %t, want %d", n, ok, want)
+		}
+	})
 }

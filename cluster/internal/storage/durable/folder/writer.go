@@ -128,7 +128,7 @@ func (w *writer) State(c *loop.Core, rec *journal.Record) {
 		header := c.Header()
 		w.hz, w.owes = uint32(header.Hz), false
 		w.described.Time = now
-		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.Save())
+		w.buf = w.encoder.AppendStart(w.buf[:0], &w.described, &header, tick, c.State())
 		w.buf = matchfile.AppendEvents(w.buf, w.events)
 		number := w.stream.Start(w.buf)
 		if first && cluster {
@@ -175,7 +175,7 @@ func (w *writer) appendTick(c *loop.Core, rec *journal.Record, diff bool) {
 		w.buf = matchfile.AppendConfirmed(w.buf)
 	}
 	start := len(w.buf)
-	w.buf = w.encoder.AppendTick(w.buf, rec, c.Save, diff || allowed)
+	w.buf = w.encoder.AppendTick(w.buf, rec, c.State(), diff || allowed)
 	if w.meter != nil && w.mode.Differs() {
 		w.meter.Spend(len(w.buf) - start)
 	}

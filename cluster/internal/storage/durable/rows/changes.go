@@ -4,6 +4,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // This file writes the checkpoints of a large state as changes; see store.Part. The last write of a match is whole.
@@ -50,7 +51,7 @@ func (c *chain) next(d *matchfile.Description, x *capture) *store.Checkpoint {
 	if c.room == 0 || c.changes == maxChanges || x.tick <= c.tick {
 		return nil
 	}
-	blocks := c.encoder.AppendDiff(matchfile.AppendDescription(nil, d), x.tick, x.state)
+	blocks := c.encoder.AppendDiff(matchfile.AppendDescription(nil, d), x.tick, loop.StateOf(x.state))
 	if len(blocks) > c.room {
 		return nil
 	}
@@ -62,7 +63,7 @@ func (c *chain) next(d *matchfile.Description, x *capture) *store.Checkpoint {
 
 // restart returns the write of a base.
 func (c *chain) restart(d *matchfile.Description, x *capture) *store.Checkpoint {
-	base := checkpointOf(d, c.encoder.AppendStart(nil, d, &x.header, x.tick, x.state))
+	base := checkpointOf(d, c.encoder.AppendStart(nil, d, &x.header, x.tick, loop.StateOf(x.state)))
 	base.Part, c.room, c.changes = store.Base, 0, 0
 	if x.tick > c.doubt || c.doubt == 0 {
 		c.room = len(base.State)

@@ -244,10 +244,10 @@ test-npm: build npm .ci/managers/node_modules/.package-lock.json
 acme:
 	go test -C .ci -count=1 ./acme
 
-# Lint the Helm chart, and deploy a game in each language by each recipe (needs Node.js; installs Helm if it is missing)
+# Lint the Helm chart, and deploy a game in each language by each recipe (needs Node.js and PostgreSQL; installs Helm)
 helm:
 	.ci/helm/tools lint
-	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" go test -C .ci -count=1 -timeout 30m ./helm
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" .ci/postgres go test -C .ci -count=1 -timeout 30m ./helm
 
 # Check that amd64, amd64 with fused multiply-add, arm64 and WebAssembly compute the same states
 determinism:

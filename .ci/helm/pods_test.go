@@ -2,7 +2,6 @@ package helm
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
@@ -114,11 +113,15 @@ func addSecret(objects map[string]object, name, key, value string) {
 // Processes with the pods' arguments and volumes form a cluster, hand out the public address, accept the generated keys
 // under the generated certificate, and stop cleanly. Only addresses and the root folder are replaced.
 func TestPods(t *testing.T) {
+	database := os.Getenv("TEST_POSTGRES_URL")
+	if database == "" {
+		t.Fatal("no TEST_POSTGRES_URL, and the pods' sign-in needs a store: run the test with .ci/postgres")
+	}
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer receiver.Close()
 	objects := render(t, append(variants(t)["full"], "--set", "podMonitor.enabled=true,webhookURL="+receiver.URL)...)
 	addSecret(objects, "mygame-providers", "steam.key", "0123456789ABCDEF0123456789ABCDEF")
-	addSecret(objects, "mygame-database", "uri", cmp.Or(os.Getenv("TEST_POSTGRES_URL"), "off"))
+	addSecret(objects, "mygame-database", "uri", database)
 	node := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0]
 	program := filepath.Join(t.TempDir(), "mygame")
 	output(t, exec.Command("go", "build", "-C", "../..", "-o", program, "./cmd/overtime"))

@@ -84,6 +84,7 @@ func (g *group) runAction(a *guard.Action) {
 	case guard.ActUnfeed:
 		if g.source != nil {
 			g.source.Remove(a.Peer)
+			g.noteMode()
 		}
 	case guard.ActNeed:
 		g.findCandidates(a.Standby, a.Witness)

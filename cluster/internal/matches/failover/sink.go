@@ -57,6 +57,11 @@ func (r *journalSink) State(c *loop.Core, rec *journal.Record) {
 		r.settled, r.meter = true, nil
 		return
 	}
+	if mode == replica.Mixed { // the meter begins again afterwards
+		r.meter = nil
+		r.source.TakeDiffBytes()
+		return
+	}
 	g := r.group
 	if r.meter == nil {
 		r.meter = replaycost.NewMeter(r.def, c, g.f.cfg.Allowance, changeTo(mode))

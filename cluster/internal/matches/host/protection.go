@@ -39,6 +39,8 @@ func (p Protection) replication() (how, why string) {
 		return "reexecution", "the match has outgrown differences"
 	case replica.Forced:
 		return "differences", "the match cannot be re-executed"
+	case replica.Mixed:
+		return "differences", "another node has another version of the game"
 	}
 	return "reexecution", ""
 }

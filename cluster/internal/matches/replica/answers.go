@@ -87,11 +87,12 @@ func (s *Source) need(r *receiver, m *Message) (err error) {
 			return nil
 		}
 	case WantUpgrade:
-		if s.force() {
+		r.upgrades = true
+		if s.force(Mixed) {
 			s.cfg.Stats.Upgrades.Add(1)
 		}
 	case WantDiff:
-		if s.force() {
+		if s.force(Forced) {
 			s.cfg.Stats.Divergences.Add(1)
 			want, _ := s.history.At(m.Tick)
 			err = &loop.DivergedError{Tick: m.Tick, Want: want, Got: m.Hash}

@@ -42,7 +42,7 @@
 // node requests state differences, stores the bytes, and periodically checks that it can still load them. Promote then
 // loads them, and the match continues under the node's version. Its header and hashes change, so every other receiver
 // starts again from a snapshot. Until that arrives, a receiver keeps its state together with the version that saved it,
-// so that it can still take over.
+// so that it can still take over. If the node leaves without taking over, the source returns to records.
 //
 // # Messages
 //

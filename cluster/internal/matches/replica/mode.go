@@ -1,20 +1,24 @@
 package replica
 
+import "slices"
+
 // Mode says whether ticks go to the receivers as records or as state differences, and why. It is sent between nodes.
 type Mode string
 
 // The modes. A match goes from Replayed to Switched or Nearby and on to Returned, and from the first or the last to
-// Forced. A node that takes a match over in a mode that it does not know begins with Replayed.
+// Forced or Mixed. From Mixed it goes back to Replayed. So does a node that takes a match over in a mode that it does
+// not know.
 const (
 	Replayed Mode = ""         // records
 	Switched Mode = "switched" // differences, because a replay costs too much
 	Nearby   Mode = "nearby"   // likewise, by the limits that apply only on a disk or within a zone
 	Returned Mode = "returned" // records for good, because the match has outgrown differences
-	Forced   Mode = "forced"   // differences for good: the game is not exact, or a receiver cannot replay it
+	Forced   Mode = "forced"   // differences for good: the game is not exact, or a replay has diverged
+	Mixed    Mode = "mixed"    // differences for as long as a receiver has another version of the game
 )
 
 // Differs reports whether ticks go as state differences.
-func (m Mode) Differs() bool { return m.chosen() || m == Forced }
+func (m Mode) Differs() bool { return m.chosen() || m == Forced || m == Mixed }
 
 // chosen reports whether ticks go as state differences although records would do.
 func (m Mode) chosen() bool { return m == Switched || m == Nearby }
@@ -61,19 +65,28 @@ func (s *Source) UseRecords() {
 }
 
 // force changes to differences for a receiver that cannot follow records, and reports whether that is a change.
-func (s *Source) force() bool {
+func (s *Source) force(mode Mode) bool {
 	if s.inexact {
 		return false
 	}
-	s.mode, s.inexact = Forced, true
+	s.mode, s.inexact = mode, true
 	return true
+}
+
+// unmix returns to records once the receivers that have asked for Mixed are gone, as after a deploy. Another one of
+// their kind asks again.
+func (s *Source) unmix() {
+	if s.mode == Mixed && !slices.ContainsFunc(s.receivers, func(r *receiver) bool { return r.upgrades }) {
+		s.mode = Replayed
+		s.ask()
+	}
 }
 
 // ResumeMode says in which mode the last owner said that the match was, for an owner that takes it over. Differences
 // for which it has given no reason end, so that they are decided on again: it has died too early.
 func (h *Handover) ResumeMode(last Mode) {
 	h.mode = Replayed
-	if last == Returned || last.Differs() && h.Inexact {
+	if last == Returned || last.Differs() && last != Mixed && h.Inexact {
 		h.mode = last
 	}
 	h.Inexact = h.mode.Differs()

@@ -42,6 +42,8 @@ type receiver struct {
 	snap    uint32 // tick of the last snapshot that it was sent
 	retry   uint32 // no snapshot before this tick, after one failed
 	heard   uint32 // tick at which it last answered, or at which something new that asks for an answer was sent
+
+	upgrades bool // it has said that it has another version of the game
 }
 
 // maxReceivers bounds the receivers of one match.
@@ -85,11 +87,12 @@ func (s *Source) Down(peer string) {
 	}
 }
 
-// Remove forgets a receiver.
+// Remove forgets a receiver. That may change the Mode.
 func (s *Source) Remove(peer string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.receivers = slices.DeleteFunc(s.receivers, func(r *receiver) bool { return r.peer == peer })
+	s.unmix()
 }
 
 // BulkFailed says that the last snapshot did not reach a receiver. It gets another one, a second later at the earliest.

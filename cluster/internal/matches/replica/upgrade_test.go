@@ -112,6 +112,33 @@ func TestNewerStandby(t *testing.T) {
 	w.settled()
 }
 
+// Otherwise a world that has met such a node during a deploy would never be checked by re-execution again.
+func TestRecordsReturnWhenOtherVersionsHaveLeft(t *testing.T) {
+	w := newWorld(t, tag.Game(), 1, 3, nil)
+	same, a := w.join("same"), w.joinWith("a", newer(w.def))
+	w.run(50, false)
+	b := w.joinWith("b", newer(w.def)) // it comes while there are differences, and so has not asked for them
+	for _, c := range []struct {
+		leaves *node
+		want   Mode
+	}{{nil, Mixed}, {a, Mixed}, {b, Replayed}} {
+		if c.leaves != nil {
+			w.owner.src.Remove(c.leaves.name)
+			w.nodes = slices.DeleteFunc(w.nodes, func(n *node) bool { return n == c.leaves })
+		}
+		w.run(50, false)
+		w.settled()
+		if got := w.owner.src.Mode(); got != c.want || same.standby.Position().Inexact != got.Differs() {
+			t.Fatalf("with %d receivers, the mode is %q, want %q", len(w.nodes), got, c.want)
+		}
+	}
+	over := Handover{Inexact: true}
+	over.ResumeMode(Mixed)
+	if over.Inexact || over.mode != Replayed {
+		t.Errorf("the next owner begins with %q", over.mode)
+	}
+}
+
 // Who has heard of the new owner and got nothing yet continues with what it holds of the old one.
 func TestStandsWithOldState(t *testing.T) {
 	w := newWorld(t, tag.Game(), 1, 3, nil)

@@ -1,6 +1,7 @@
 package replaycost
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -20,6 +21,10 @@ const (
 	reportLasts = 2 * reportEvery
 	// Old reports are looked for only so often, since thousands of light matches may report, each within its tick.
 	expireEvery = time.Second
+
+	// keptReplays is the number of a game's light matches that do not switch. They cost little, and check in every tick
+	// that the game is deterministic.
+	keptReplays = 2
 )
 
 // An Allowance is a node's budget for the matches whose differences exceed the limits between zones. The zero value is
@@ -29,8 +34,15 @@ type Allowance struct {
 
 	mu      sync.Mutex // guards the following
 	reports map[string]report
-	sum     usage     // of the reports
-	expired time.Time // when old ones were last dropped
+	sum     usage             // of the reports
+	expired time.Time         // when old ones were last dropped
+	kept    map[string][]kept // by game
+}
+
+// kept is a light match that keeps its replay.
+type kept struct {
+	match string
+	at    time.Time // when it last asked
 }
 
 // usage is what a match takes of an Allowance.
@@ -72,10 +84,33 @@ func (a *Allowance) admit(match string, u usage, logic time.Duration) bool {
 	})
 }
 
+// keeps reports whether a light match is one of those that keep their replay. It must ask again after reportEvery.
+func (a *Allowance) keeps(game, match string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now()
+	others := slices.DeleteFunc(a.kept[game], func(k kept) bool { return k.match == match || now.Sub(k.at) > reportLasts })
+	if len(others) == keptReplays {
+		return false
+	}
+	if a.kept == nil {
+		a.kept = map[string][]kept{}
+	}
+	a.kept[game] = append(others, kept{match, now})
+	return true
+}
+
 // renew reports whether a match may keep its differences. If not, it stops counting, so no other has to give way too.
 // Loads end none: their sum grows mostly by a failover, after which a node has no time for replays.
 func (a *Allowance) renew(match string, u usage) bool {
 	return a.take(match, u, func(sum usage) bool { return sum.rate <= nodeRate })
+}
+
+// drop ends the counting of a match.
+func (a *Allowance) drop(match string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.dropLocked(match)
 }
 
 func (a *Allowance) take(match string, u usage, fits func(sum usage) bool) bool {

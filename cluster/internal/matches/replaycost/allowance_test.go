@@ -66,6 +66,23 @@ func TestLightMatchesLeaveRoomForHeavyOnes(t *testing.T) {
 	}
 }
 
+func TestSomeLightMatchesOfEachGameKeepTheirReplay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var a Allowance
+		for range 5 {
+			if !a.keeps("duel", "a") || !a.keeps("duel", "b") || a.keeps("duel", "c") || !a.keeps("race", "d") {
+				t.Fatalf("kept: %v", a.kept)
+			}
+			time.Sleep(reportEvery + time.Second)
+		}
+		a.keeps("duel", "b")
+		time.Sleep(reportEvery)
+		if !a.keeps("duel", "c") || a.keeps("duel", "e") {
+			t.Errorf("after one has ended, kept: %v", a.kept)
+		}
+	})
+}
+
 // This takes minutes if each report goes through all others.
 func TestAllowanceOfManyLightMatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

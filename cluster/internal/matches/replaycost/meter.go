@@ -12,6 +12,10 @@ import (
 // checkEvery is the time between two checks of a match that has switched. Each costs about three ticks of its logic.
 const checkEvery = 10 * time.Second
 
+// maxStrikes is the number of reports after which a match within a zone has outgrown differences. The limits follow its
+// logic, which may become heavy just before one of them, as at the end of a lobby.
+const maxStrikes = 2
+
 // A Change is what a Meter asks of its caller.
 type Change uint8
 
@@ -50,10 +54,13 @@ type Meter struct {
 	err error
 
 	// After the switch.
-	nearState int       // the limit on the state, unless the reach is Far
-	reported  time.Time // when budget was last told the rate; zero while the match does not count there
-	spent     int       // bytes of differences since then
-	refused   bool      // there was no room for that rate
+	nearState int           // the highest limit on the state so far, unless the reach is Far
+	reported  time.Time     // when budget was last told the rate; zero while the match does not count there
+	spent     int           // bytes of differences since then
+	logic     time.Duration // of the ticks since then
+	ticks     int
+	strikes   int  // reports in a row with a state or a rate that the logic does not justify
+	refused   bool // it has had too many, or there was no room for that rate
 }
 
 // NewMeter returns the Meter for a match that is about to step a core of def. earlier is the change that an earlier
@@ -79,7 +86,7 @@ func (m *Meter) beginChecks(c *loop.Core, change Change) {
 	early := checkEvery / 2 * time.Duration(c.Hash()%steps) / steps
 	m.due = time.Now().Add(checkEvery - early)
 	// A later owner has not measured the logic, but knows that differences of twice the state still cost less.
-	m.nearState = min(max(m.rule.nearState(), 2*c.Usage().State+m.coming), maxNearState)
+	m.nearState = min(max(nearState(m.rule.logic), 2*c.Usage().State+m.coming), maxNearState)
 	if change == ToNearby {
 		m.reported = time.Now()
 	}
@@ -130,7 +137,7 @@ func (m *Meter) outgrows(state int, reach Reach) bool {
 	if reach == Far {
 		return state+m.coming > maxState || !m.reported.IsZero()
 	}
-	return state+m.coming > m.nearState || m.refused
+	return state+m.coming > maxNearState || m.refused
 }
 
 // report tells the budget the match's usage, when that is due. A match that has switched by the limits between zones
@@ -142,13 +149,25 @@ func (m *Meter) report(c *loop.Core, reach Reach) {
 		}
 		return
 	}
+	m.logic, m.ticks = m.logic+c.Usage().Tick, m.ticks+1
 	passed := time.Since(m.reported)
 	if passed < reportEvery {
 		return
 	}
 	rate := int(float64(m.spent) / passed.Seconds())
-	m.refused = rate > 2*maxNearRate || !m.budget.renew(c.Header().Match, m.usage(rate, reach))
+	m.nearState = max(m.nearState, nearState(m.logic/time.Duration(m.ticks)))
+	m.strikes++
+	if c.Usage().State+m.coming <= m.nearState && rate <= 2*nearRate(m.logic.Seconds()/passed.Seconds()) {
+		m.strikes = 0
+	}
+	m.refused = rate > 2*maxNearRate || m.strikes >= maxStrikes
+	if m.refused {
+		m.budget.drop(c.Header().Match)
+	} else {
+		m.refused = !m.budget.renew(c.Header().Match, m.usage(rate, reach))
+	}
 	m.reported, m.spent = time.Now(), 0
+	m.logic, m.ticks = 0, 0
 }
 
 func (m *Meter) usage(rate int, reach Reach) usage {
@@ -160,13 +179,13 @@ func (m *Meter) usage(rate int, reach Reach) usage {
 
 // measure is Tick for a match that is replayed.
 func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
-	m.rule.near = reach == Disk || reach == Near
+	m.rule.reach = reach
 	used := c.Usage()
-	if m.rule.near && c.Stepped() && c.Scripted() {
-		used.Tick += engineCall
-	}
 	step := m.rule.Tick(used.Tick, used.State+m.coming)
 	switch {
+	case step == sample && m.sampler == nil && m.rule.light() && m.budget.keeps(m.def.Name, c.Header().Match):
+		m.rule.postpone(reportEvery)
+		return None
 	case step == sample && m.sampler == nil:
 		m.sampler = newSampler(c.State(), reach)
 		return None
@@ -189,8 +208,8 @@ func (m *Meter) measure(c *loop.Core, rec *journal.Record, reach Reach) Change {
 	}
 	change := ToDifferences
 	if m.rule.onlyNearby(m.load) {
-		if !m.rule.near || !m.budget.admit(c.Header().Match, m.usage(m.rule.rate(), reach), m.rule.logic) {
-			m.rule.refuse(loadPause * m.load)
+		if !m.rule.near() || !m.budget.admit(c.Header().Match, m.usage(m.rule.rate(), reach), m.rule.logic) {
+			m.rule.refuseAfterLoad(m.load)
 			return None
 		}
 		change = ToNearby

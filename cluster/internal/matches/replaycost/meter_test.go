@@ -117,6 +117,7 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 		earlier            Change
 		reach              Reach
 		rate, size, others int
+		light              bool          // its logic has become so
 		within             time.Duration // it returns; 0: never
 	}{
 		"in its zone":        {earlier: ToNearby, reach: Near, rate: 500_000},
@@ -128,7 +129,11 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 			earlier: ToDifferences, reach: Disk, size: maxState + 1000, rate: 3 * maxNearRate, within: 6 * time.Second,
 		},
 		"large, in another":     {earlier: ToDifferences, reach: Far, size: maxState + 1000, within: 400 * ms},
-		"larger":                {earlier: ToNearby, reach: Near, size: 2 * maxState, within: 400 * ms},
+		"larger":                {earlier: ToNearby, reach: Near, size: 3 * maxState, within: 11 * time.Second},
+		"larger, by its logic":  {earlier: ToNearby, reach: Near, size: 2*maxState - 20_000},
+		"huge":                  {earlier: ToNearby, reach: Near, size: maxNearState, within: 400 * ms},
+		"light":                 {earlier: ToNearby, reach: Near, rate: maxRate, light: true},
+		"light and fast":        {earlier: ToNearby, reach: Near, rate: 500_000, light: true, within: 11 * time.Second},
 		"too fast":              {earlier: ToNearby, reach: Near, rate: 3 * maxNearRate, within: 6 * time.Second},
 		"the budget is tight":   {earlier: ToNearby, reach: Near, rate: 500_000, others: admittedRate},
 		"the budget is used up": {earlier: ToNearby, reach: Near, rate: 1e5, others: nodeRate, within: 6 * time.Second},
@@ -147,6 +152,9 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 			for began := time.Now(); change == None && time.Since(began) < cmp.Or(c.within, time.Minute); {
 				budget.renew("others", usage{rate: c.others})
 				m.Spend(c.rate / 10)
+				if !c.light {
+					m.logic += ms // no loop.Match measures it
+				}
 				change = m.Tick(o.Core, o.step(), c.reach)
 				time.Sleep(100 * ms)
 			}

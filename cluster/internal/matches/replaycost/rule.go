@@ -40,9 +40,6 @@ const (
 
 // What a match may have instead of maxRate, maxState and maxLoadTicks, if its differences stay in the zone.
 const (
-	// engineCall is added to the logic of each tick that runs in an engine. It stands for what the tick's measured time
-	// leaves out: the pipes, and that two processes wake with cold caches.
-	engineCall = 35 * time.Microsecond
 	// ratePerCore is the bytes a second for each core that is saved. Sending or writing them takes a few percent of it.
 	ratePerCore = 32_000_000
 	// maxNearRate leaves a match seconds of room in the queues to its disk and its standby, also at twice the rate.
@@ -55,6 +52,18 @@ const (
 	maxNearLoad = 100 * time.Millisecond
 )
 
+// A light match has less than minLogic, and switches for the overhead of a replay, which its ticks do not show. In Go
+// it does so only on a disk, whose restart depends on Load in any case; a standby's replay does not.
+const (
+	minLightLogic = 2 * time.Microsecond
+	// engineOverhead is for the pipes, and for two processes that wake with cold caches.
+	engineOverhead = 35 * time.Microsecond
+	// diskOverhead is for the record, a goroutine, and the memory of a second copy.
+	diskOverhead = 6 * time.Microsecond
+	// maxLightNew bounds Def.New, in load limits. Beyond it, the trial load would cost more than a short match saves.
+	maxLightNew = 4
+)
+
 // When the rule measures.
 const (
 	// A window is so short that a busy machine seldom interrupts cheap logic in it, and never in all of a row.
@@ -63,10 +72,12 @@ const (
 	sampleWindows    = 8 // that follow, in which every tick is sampled
 	minSamples       = 4 // before their time counts
 
-	// The pause after a refusal doubles. After a load it is also at least loadPause times as long as that took.
-	firstPause = 2 * time.Second
-	maxPause   = 64 * time.Second
-	loadPause  = 500
+	// The pause after a refusal doubles. After a load it is also at least loadPause times as long as that took, and so
+	// long that the logic takes logicPerLoad times as much.
+	firstPause   = 2 * time.Second
+	maxPause     = 64 * time.Second
+	loadPause    = 500
+	logicPerLoad = 10
 
 	// Def.New counts as a first load, less the time that it may have waited: a restart creates all matches at once.
 	newGrace = 100 * time.Millisecond
@@ -87,8 +98,9 @@ const (
 // times: the cheapest window of logic, and the cheapest difference. Pure; not safe for concurrent use.
 type Rule struct {
 	hz, window int           // ticks
-	expensive  time.Duration // the logic of a tick from which on it is, between zones
-	near       bool          // the differences would stay in the zone; may change between ticks
+	scripted   bool          // see loop.Core.Scripted
+	created    time.Duration // what Def.New has taken
+	reach      Reach         // may change between ticks
 	step       Step
 	wait       int           // ticks until it may sample again
 	pause      time.Duration // after the next refusal
@@ -100,7 +112,7 @@ type Rule struct {
 
 	// The row of windows with expensive logic.
 	windows int
-	logic   time.Duration // of a tick, in the cheapest after the first
+	logic   time.Duration // of a tick, in the cheapest after the first, with the overhead
 	growth  growth
 
 	// The differences of this attempt.
@@ -111,36 +123,79 @@ type Rule struct {
 // newRule returns the Rule for a match with a tick rate, whose Def.New has taken some time. scripted is
 // loop.Core.Scripted.
 func newRule(hz int, created time.Duration, scripted bool) Rule {
-	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, expensive: minLogic, pause: firstPause}
-	if scripted {
-		r.expensive += engineCost
-	}
+	r := Rule{hz: hz, window: (hz + windowsPerSecond - 1) / windowsPerSecond, pause: firstPause}
+	r.scripted, r.created = scripted, created
 	r.wait = r.ticksIn(loadPause * max(0, created-newGrace))
 	return r
+}
+
+// near reports whether the differences would stay in the zone.
+func (r *Rule) near() bool { return r.reach == Disk || r.reach == Near }
+
+// expensive returns the logic of a tick from which on a match may switch between zones.
+func (r *Rule) expensive() time.Duration {
+	if r.scripted {
+		return minLogic + engineCost
+	}
+	return minLogic
+}
+
+// overhead returns what counts for a tick beyond its logic. With 0, no light match switches.
+func (r *Rule) overhead() time.Duration {
+	switch {
+	case r.scripted && r.near():
+		return engineOverhead
+	case r.reach == Disk:
+		return diskOverhead
+	}
+	return 0
+}
+
+// light reports whether the match would switch only for the overhead.
+func (r *Rule) light() bool { return r.logic < minLogic+r.overhead() }
+
+// worthSaving reports whether a match with so much logic in a tick may switch.
+func (r *Rule) worthSaving(logic time.Duration) bool {
+	switch {
+	case !r.near():
+		return logic >= r.expensive()
+	case logic >= minLogic:
+		return true
+	}
+	return r.overhead() > 0 && logic >= minLightLogic && r.created <= maxLightNew*r.nearLoad(logic+r.overhead())
 }
 
 func (r *Rule) ticksIn(d time.Duration) int {
 	return int(min(d.Seconds()*float64(r.hz), math.MaxInt32))
 }
 
-// nearState returns the limit on the state of a match whose differences stay in the zone.
-func (r *Rule) nearState() int {
-	return int(min(max(maxState, statePerMicrosecond*r.logic.Microseconds()), maxNearState))
+// nearState returns the limit on the state of a match whose differences stay in the zone, by the logic of a tick.
+func nearState(logic time.Duration) int {
+	return int(min(max(maxState, statePerMicrosecond*logic.Microseconds()), maxNearState))
+}
+
+// nearRate returns the limit on its differences, by the cores that they save.
+func nearRate(savedCores float64) int {
+	return int(min(max(maxRate, ratePerCore*savedCores), maxNearRate))
+}
+
+// nearLoad returns the limit on its load, by the logic of a tick.
+func (r *Rule) nearLoad(logic time.Duration) time.Duration {
+	return min(time.Duration(r.hz)*logic, maxNearLoad)
 }
 
 func (r *Rule) stateLimit() int {
-	if r.near {
-		return r.nearState()
+	if r.near() {
+		return nearState(r.logic)
 	}
 	return maxState
 }
 
 func (r *Rule) rateLimit() int {
-	if !r.near {
+	if !r.near() {
 		return maxRate
 	}
-	savedCores := (r.logic - min(r.diff, r.logic/advantage)).Seconds() * float64(r.hz)
-	return int(min(max(maxRate, ratePerCore*savedCores), maxNearRate))
+	return nearRate((r.logic - min(r.diff, r.logic/advantage)).Seconds() * float64(r.hz))
 }
 
 // rate returns the bytes a second of the differences. It grows until all have been sampled.
@@ -168,10 +223,11 @@ func (r *Rule) endWindow(size int) {
 	logic := r.sum / time.Duration(r.window)
 	r.ticks, r.sum = 0, 0
 	r.wait = max(0, r.wait-r.window)
-	if logic < minLogic || !r.near && logic < r.expensive {
+	if !r.worthSaving(logic) {
 		r.step, r.windows = watch, 0
 		return
 	}
+	logic += r.overhead()
 	if r.windows++; r.windows == 1 {
 		r.growth = growth{}
 	}
@@ -210,10 +266,10 @@ func (r *Rule) Sampled(bytes int, took time.Duration, taken, seats int) Step {
 
 // LoadLimit returns the longest time with which Loaded leads to Switch.
 func (r *Rule) LoadLimit() time.Duration {
-	if !r.near {
+	if !r.near() {
 		return r.quickLoad()
 	}
-	return max(r.quickLoad(), min(time.Duration(r.hz)*r.logic, maxNearLoad))
+	return max(r.quickLoad(), r.nearLoad(r.logic))
 }
 
 // quickLoad returns the longest load that needs no Allowance.
@@ -221,7 +277,7 @@ func (r *Rule) quickLoad() time.Duration { return maxLoadTicks * r.logic }
 
 // onlyNearby reports whether the sampled match, with the time of its load, misses a limit between zones.
 func (r *Rule) onlyNearby(load time.Duration) bool {
-	return r.rate() > maxRate || load > r.quickLoad() || r.logic < r.expensive
+	return r.rate() > maxRate || load > r.quickLoad() || r.logic < r.expensive()+r.overhead()
 }
 
 // Loaded takes the time that Def.New and Load took for the match's state, and whether the copy passed its check. If
@@ -231,12 +287,21 @@ func (r *Rule) Loaded(took time.Duration, exact bool) Step {
 	case !exact:
 		r.refuse(math.MaxInt64)
 	case took > r.LoadLimit():
-		r.refuse(loadPause * took)
+		r.refuseAfterLoad(took)
 	default:
 		r.step = Switch
 	}
 	return r.step
 }
+
+// refuseAfterLoad ends an attempt whose load has taken some time.
+func (r *Rule) refuseAfterLoad(took time.Duration) {
+	r.refuse(loadPause * took)
+	r.wait = max(r.wait, int(min(logicPerLoad*(took/r.logic), math.MaxInt32)))
+}
+
+// postpone ends an attempt for some time, without making later pauses longer.
+func (r *Rule) postpone(d time.Duration) { r.step, r.wait = watch, r.ticksIn(d) }
 
 // refuse ends an attempt. The next one judges by new windows, since the logic may have become more expensive.
 func (r *Rule) refuse(atLeast time.Duration) {

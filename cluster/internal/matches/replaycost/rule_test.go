@@ -19,7 +19,7 @@ type match struct {
 	size, growth      int // bytes of the state, and more in each second
 	free              int // seats of ten
 	lossy, scripted   bool
-	near              bool
+	reach             Reach
 
 	logicAt func(tick int) time.Duration // replaces logic
 	extraAt func(tick int) int           // is added to size
@@ -35,7 +35,7 @@ type outcome struct {
 // play drives a Rule as a Meter does. slowed returns how long some work takes on the machine.
 func (m match) play(length time.Duration, slowed func(time.Duration) time.Duration) (o outcome) {
 	r := newRule(m.hz, m.load, m.scripted)
-	r.near = m.near
+	r.reach = m.reach
 	for tick := 1; tick <= int(length.Seconds())*m.hz; tick++ {
 		logic := m.logic
 		if m.logicAt != nil {
@@ -150,12 +150,12 @@ func TestLimitsFollowTheSavingOnlyNearby(t *testing.T) {
 		"slower load":   {heavy.with(func(m *match) { m.load = 50 * ms }), false},
 		"in an engine":  {match{hz: 30, logic: 400 * µs, diff: 20 * µs, rate: 70_000, scripted: true}, true},
 		"light script":  {match{hz: 30, logic: 100 * µs, diff: 5 * µs, rate: 3000, scripted: true}, true},
-		"idle script":   {match{hz: 30, logic: 10 * µs, diff: µs, rate: 300, scripted: true}, false},
+		"idle script":   {match{hz: 30, logic: µs, diff: µs, rate: 300, scripted: true}, false},
 	} {
 		if o := c.play(10*time.Minute, quiet); o.switched != 0 {
 			t.Errorf("%s: switched between zones", name)
 		}
-		c.near = true
+		c.reach = Near
 		at := c.play(10*time.Minute, quiet).switched
 		if (at != 0) != c.switches || c.switches && (at < 4*time.Second || at > 7*time.Second) {
 			t.Errorf("%s: switched after %v", name, at)
@@ -168,7 +168,7 @@ func TestOnlyLastingGrowthKeepsTheReplay(t *testing.T) {
 	for _, joined := range []int{12, 60, 300} { // the tick by which all have
 		for seed := range uint64(20) {
 			rng := rand.New(rand.NewPCG(seed, 0))
-			m := match{hz: 30, logic: 1100 * µs, diff: 140 * µs, rate: 400_000, size: 88_000, scripted: true, near: true}
+			m := match{hz: 30, logic: 1100 * µs, diff: 140 * µs, rate: 400_000, size: 88_000, scripted: true, reach: Near}
 			m.extraAt = func(tick int) int { return 35_000*min(tick, joined)/joined + rng.IntN(3)*2000 + rng.IntN(300) }
 			settled := time.Duration(joined) * time.Second / 30
 			if at := m.play(time.Minute, quiet).switched; at == 0 || at > settled+6*time.Second {
@@ -182,11 +182,34 @@ func TestOnlyLastingGrowthKeepsTheReplay(t *testing.T) {
 	}
 }
 
+func TestLightMatchesSwitchForTheOverhead(t *testing.T) {
+	duel := match{hz: 30, logic: 4 * µs, diff: µs, load: 20 * µs, rate: 2000, size: 300}
+	for name, c := range map[string]struct {
+		match
+		disk, standby bool // it switches with those
+	}{
+		"in Go":            {duel, true, false},
+		"in an engine":     {duel.with(func(m *match) { m.scripted = true }), true, true},
+		"slow differences": {duel.with(func(m *match) { m.diff = 4 * µs }), false, false},
+		"slow load":        {duel.with(func(m *match) { m.load = ms }), false, false},
+		"large level":      {duel.with(func(m *match) { m.load = 50 * ms }), false, false},
+		"large, in engine": {duel.with(func(m *match) { m.load, m.scripted = 4*ms, true }), false, false},
+	} {
+		for reach, want := range map[Reach]bool{Disk: c.disk, Near: c.standby, Far: false} {
+			c.reach = reach
+			o := c.play(time.Hour, quiet)
+			if (o.switched != 0) != want || o.spent > 3600*30*(c.logic+engineOverhead)/8 || c.load > 10*ms && o.loads > 0 {
+				t.Errorf("%s, reach %d: %+v", name, reach, o)
+			}
+		}
+	}
+}
+
 // Otherwise it would keep its differences when its standby moves to another zone.
 func TestALightScriptSwitchesOnlyForItsZone(t *testing.T) {
 	for logic, want := range map[time.Duration]bool{100 * µs: true, ms: false} {
 		r := newRule(30, 0, true)
-		r.near = true
+		r.reach = Near
 		for range 150 {
 			if r.Tick(logic, 1000) == sample {
 				r.Sampled(100, 5*µs, 2, 2)
@@ -201,7 +224,7 @@ func TestALightScriptSwitchesOnlyForItsZone(t *testing.T) {
 func TestABusyMachineDoesNotSwitchLightMatches(t *testing.T) {
 	light := match{hz: 30, logic: minLogic * 3 / 4, diff: 2 * µs, load: 10 * µs, rate: 5000, size: 1000}
 	for seed := range uint64(40) {
-		light.near = seed >= 20
+		light.reach = []Reach{Far, Near}[seed%2]
 		if o := light.play(time.Hour, busy(seed)); o != (outcome{}) {
 			t.Errorf("seed %d: %+v", seed, o)
 		}

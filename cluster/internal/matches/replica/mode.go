@@ -6,8 +6,8 @@ import "slices"
 type Mode string
 
 // The modes. A match goes from Replayed to Switched or Nearby and on to Returned, and from the first or the last to
-// Forced or Mixed. From Mixed it goes back to Replayed. So does a node that takes a match over in a mode that it does
-// not know.
+// Forced or Mixed. From Mixed it goes back. A node that takes a match over in that mode, or in one that it does not
+// know, begins with Replayed.
 const (
 	Replayed Mode = ""         // records
 	Switched Mode = "switched" // differences, because a replay costs too much
@@ -69,15 +69,16 @@ func (s *Source) force(mode Mode) bool {
 	if s.inexact {
 		return false
 	}
+	s.unforced = s.mode
 	s.mode, s.inexact = mode, true
 	return true
 }
 
-// unmix returns to records once the receivers that have asked for Mixed are gone, as after a deploy. Another one of
-// their kind asks again.
+// unmix returns to records once the receivers with another version are gone, as after a deploy. One that has not said
+// so, because it held a state already, asks for Mixed again.
 func (s *Source) unmix() {
 	if s.mode == Mixed && !slices.ContainsFunc(s.receivers, func(r *receiver) bool { return r.upgrades }) {
-		s.mode = Replayed
+		s.mode = s.unforced
 		s.ask()
 	}
 }

@@ -47,6 +47,7 @@ func (s *Standby) admits(m *Message) error {
 
 // begin takes the owner's introduction and answers with what is held.
 func (s *Standby) begin(dst []byte, m *Message) ([]byte, error) {
+	s.told = s.told && s.term == m.Since
 	s.epoch, s.term, s.asked, s.diverged = m.Epoch, m.Since, 0, false
 	if err := s.introduced(m); errors.Is(err, ErrGame) {
 		return s.refuse(dst, err), err
@@ -63,7 +64,8 @@ func (s *Standby) begin(dst []byte, m *Message) ([]byte, error) {
 		}
 	}
 	switch {
-	case s.upgrades() && !m.Diff:
+	case s.upgrades() && (!m.Diff || !s.loaded && !s.told): // it also asks for a snapshot
+		s.told = true
 		return s.need(dst, WantUpgrade, 0, 0), nil
 	case !s.loaded:
 		return s.need(dst, WantSnapshot, 0, 0), nil

@@ -29,18 +29,19 @@ type Source struct {
 	asked    bool   // one was asked for and has not come
 
 	// the log
-	started bool // tick, hash and end mean something
-	tick    uint32
-	hash    uint64
-	history History
-	mode    Mode
-	inexact bool  // the tail continues in differences, from the next checkpoint on at the latest
-	based   bool  // it does: save is the state at end
-	save    saved // last checkpoint
-	tail    tail
-	end     uint32 // tick to which the tail leads
-	differ  statediff.Differ
-	keep    uint32 // tick until which the tail is not trimmed, unless a receiver has said what it holds
+	started  bool // tick, hash and end mean something
+	tick     uint32
+	hash     uint64
+	history  History
+	mode     Mode
+	unforced Mode  // before Mixed
+	inexact  bool  // the tail continues in differences, from the next checkpoint on at the latest
+	based    bool  // it does: save is the state at end
+	save     saved // last checkpoint
+	tail     tail
+	end      uint32 // tick to which the tail leads
+	differ   statediff.Differ
+	keep     uint32 // tick until which the tail is not trimmed, unless a receiver has said what it holds
 
 	deferred []entry // quiet ticks after tick, not sent yet; without bodies if they go as a difference
 

@@ -30,6 +30,7 @@ type Standby struct {
 	encoded []byte // header, as it came
 	header  journal.Header
 	def     game.Def // that carries it, see term.go; New is nil: this node has none
+	told    bool     // the owner has been told that def is of another version
 
 	// the log
 	loaded   bool

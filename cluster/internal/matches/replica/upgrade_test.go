@@ -117,7 +117,7 @@ func TestRecordsReturnWhenOtherVersionsHaveLeft(t *testing.T) {
 	w := newWorld(t, tag.Game(), 1, 3, nil)
 	same, a := w.join("same"), w.joinWith("a", newer(w.def))
 	w.run(50, false)
-	b := w.joinWith("b", newer(w.def)) // it comes while there are differences, and so has not asked for them
+	b := w.joinWith("b", newer(w.def)) // it comes while there are differences
 	for _, c := range []struct {
 		leaves *node
 		want   Mode
@@ -131,6 +131,9 @@ func TestRecordsReturnWhenOtherVersionsHaveLeft(t *testing.T) {
 		if got := w.owner.src.Mode(); got != c.want || same.standby.Position().Inexact != got.Differs() {
 			t.Fatalf("with %d receivers, the mode is %q, want %q", len(w.nodes), got, c.want)
 		}
+	}
+	if upgrades, snapshots := w.stats.Upgrades.Load(), w.stats.Snapshots.Load(); upgrades != 1 || snapshots != 3 {
+		t.Errorf("%d changes to differences, and %d snapshots", upgrades, snapshots)
 	}
 	over := Handover{Inexact: true}
 	over.ResumeMode(Mixed)

@@ -89,7 +89,9 @@ func (a *Allowance) keeps(game, match string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	now := time.Now()
-	others := slices.DeleteFunc(a.kept[game], func(k kept) bool { return k.match == match || now.Sub(k.at) > reportLasts })
+	others := slices.DeleteFunc(a.kept[game], func(k kept) bool {
+		return k.match == match || now.Sub(k.at) > reportLasts
+	})
 	if len(others) == keptReplays {
 		return false
 	}

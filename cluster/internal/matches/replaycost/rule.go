@@ -56,7 +56,7 @@ const (
 // it does so only on a disk, whose restart depends on Load in any case; a standby's replay does not.
 const (
 	minLightLogic = 2 * time.Microsecond
-	// engineOverhead is for the pipes, and for two processes that wake with cold caches.
+	// engineOverhead is for the reads and writes of the pipes, which the matches of a batch share, and a second copy.
 	engineOverhead = 35 * time.Microsecond
 	// diskOverhead is for the record, a goroutine, and the memory of a second copy.
 	diskOverhead = 6 * time.Microsecond
@@ -231,14 +231,13 @@ func (r *Rule) endWindow(size int) {
 	if r.windows++; r.windows == 1 {
 		r.growth = growth{}
 	}
-	r.growth.add(r.smallest)
 	if r.windows <= 2 { // the logic may have begun in the middle of the first window, which then looks too cheap
 		r.logic = logic
 	}
 	r.logic = min(r.logic, logic)
-	coming := r.growth.perWindow() * float64(r.ticksIn(growthHorizon)) / float64(r.window)
+	room := float64(r.stateLimit()-size) * float64(r.window) / float64(r.ticksIn(growthHorizon))
 	switch {
-	case float64(size)+coming > float64(r.stateLimit()):
+	case !r.growth.add(r.smallest, room):
 		r.step = watch
 	case r.step == watch && r.wait == 0:
 		r.step, r.diff = sample, math.MaxInt64

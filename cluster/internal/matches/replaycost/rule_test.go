@@ -168,7 +168,7 @@ func TestOnlyLastingGrowthKeepsTheReplay(t *testing.T) {
 	for _, joined := range []int{12, 60, 300} { // the tick by which all have
 		for seed := range uint64(20) {
 			rng := rand.New(rand.NewPCG(seed, 0))
-			m := match{hz: 30, logic: 1100 * µs, diff: 140 * µs, rate: 400_000, size: 88_000, scripted: true, reach: Near}
+			m := match{hz: 30, logic: 1100 * µs, diff: 140 * µs, rate: 400_000, size: 88_000, reach: Near}
 			m.extraAt = func(tick int) int { return 35_000*min(tick, joined)/joined + rng.IntN(3)*2000 + rng.IntN(300) }
 			settled := time.Duration(joined) * time.Second / 30
 			if at := m.play(time.Minute, quiet).switched; at == 0 || at > settled+6*time.Second {
@@ -198,8 +198,21 @@ func TestLightMatchesSwitchForTheOverhead(t *testing.T) {
 		for reach, want := range map[Reach]bool{Disk: c.disk, Near: c.standby, Far: false} {
 			c.reach = reach
 			o := c.play(time.Hour, quiet)
-			if (o.switched != 0) != want || o.spent > 3600*30*(c.logic+engineOverhead)/8 || c.load > 10*ms && o.loads > 0 {
+			wasteful := o.spent > 3600*30*(c.logic+engineOverhead)/8 || c.load > 10*ms && o.loads > 0
+			if (o.switched != 0) != want || wasteful {
 				t.Errorf("%s, reach %d: %+v", name, reach, o)
+			}
+		}
+	}
+}
+
+func TestGrowthInStepsKeepsTheReplay(t *testing.T) {
+	for _, period := range []int{30, 60, 90, 110} { // ticks
+		for phase := range period {
+			m := heavy
+			m.extraAt = func(tick int) int { return (tick + phase) / period * period * 4000 / m.hz }
+			if at := m.play(10*time.Minute, quiet).switched; at != 0 {
+				t.Errorf("period %d, phase %d: switched after %v", period, phase, at)
 			}
 		}
 	}

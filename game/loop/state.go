@@ -53,9 +53,10 @@ func (s *State) Set(from *State) {
 // A StatePart is a stretch of the bytes of two states: so many Shared bytes, or else the Old and the New ones.
 type StatePart = rope.Part
 
-// Compare visits all bytes of s and of an earlier state in order. What their collections share is not encoded.
+// Compare visits all bytes of s and of an earlier state in order. What their collections share is not encoded,
+// unless those are many, or inside an element of another that has changed.
 func (s *State) Compare(old *State, visit func(StatePart)) {
-	if s.rope.Resembles(&old.rope) {
+	if max(len(s.rope.Pieces), len(old.rope.Pieces)) <= rope.MaxCompared {
 		s.rope.Compare(&old.rope, visit)
 	} else {
 		visit(StatePart{Old: old.Bytes(), New: s.Bytes()})

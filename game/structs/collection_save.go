@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game"
@@ -63,6 +64,11 @@ func (s *step) ComparePiece(root, earlier any, visit func(rope.Part)) {
 }
 
 func (s *step) appendPages(b []byte, pages []*btree.Page, e *encoder) []byte {
+	size := 0
+	for _, p := range pages {
+		size += s.sum(p, e).Len
+	}
+	b = slices.Grow(b, size)
 	for _, p := range pages {
 		b = s.appendPage(b, p, e)
 	}

@@ -81,6 +81,37 @@ func (p *played) diffs(t *testing.T, ticks int) (largest int) {
 	return largest
 }
 
+// queueOfBags returns a step that drops the first of some bags, and adds one.
+func queueOfBags(bags, items int) func(*world, *structs.Tick) {
+	return func(w *world, t *structs.Tick) {
+		for w.Bags = w.Bags[min(1, len(w.Bags)):]; len(w.Bags) < bags; {
+			var b bag
+			for range items {
+				b.Items.Set(t.Rand.IntN(1<<30), uint32(t.Rand.IntN(1<<30)))
+			}
+			w.Bags = append(w.Bags, b)
+		}
+	}
+}
+
+func TestAnEmptyCollectionLeavesTheOthersShared(t *testing.T) {
+	p := play(t, 2000, func(w *world, t *structs.Tick) {
+		w.Drops.Clear()
+		if t.N%2 == 0 {
+			w.Drops.Set(1, t.N)
+		}
+	})
+	p.step(t)
+	for range 4 {
+		p.step(t)
+		encoded := 0
+		p.core.State().Compare(&p.before, func(part loop.StatePart) { encoded += len(part.Old) + len(part.New) })
+		if size := p.before.Len(); encoded > size/10 {
+			t.Errorf("%d of %d bytes are compared", encoded, size)
+		}
+	}
+}
+
 func TestDifferencesOfCollectionsAreSmall(t *testing.T) {
 	for name, step := range map[string]func(*world, *structs.Tick){
 		"resting": func(w *world, t *structs.Tick) { w.Tail = t.N },
@@ -99,15 +130,8 @@ func TestDifferencesOfCollectionsAreSmall(t *testing.T) {
 			}
 		},
 		"moved by a list": func(w *world, t *structs.Tick) { w.Log = append(w.Log[:t.Rand.IntN(len(w.Log)+1)], t.N) },
-		"many in a queue": func(w *world, t *structs.Tick) {
-			for w.Bags = w.Bags[min(1, len(w.Bags)):]; len(w.Bags) < 40; {
-				var b bag
-				for range 8 {
-					b.Items.Set(t.Rand.IntN(1<<30), uint32(t.Rand.IntN(1<<30)))
-				}
-				w.Bags = append(w.Bags, b)
-			}
-		},
+		"some in a queue": queueOfBags(8, 30),
+		"many in a queue": queueOfBags(40, 8),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if largest := play(t, 300, step).diffs(t, 800); largest > 700 {

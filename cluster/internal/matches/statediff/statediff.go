@@ -40,6 +40,7 @@ const (
 	minPatience, maxPatience = 32, 256 // those bytes; they double while it knows nothing better
 	oldPerPatience           = 128     // the first time waits longer for a larger state, whose table costs more
 	longCopy                 = 128     // bytes that are better
+	manyChanges              = 8       // if they save so many places
 )
 
 // Differ makes differences. It keeps its memory between calls; the zero value is ready.
@@ -63,7 +64,7 @@ func (d *Differ) Append(b, old, now []byte) []byte {
 	return d.end()
 }
 
-// AppendState is Append for the bytes of two states. Its cost does not grow with what their collections share.
+// AppendState is Append for the bytes of two states. It skips what loop.State.Compare knows to be equal.
 func (d *Differ) AppendState(b []byte, old, now *loop.State) []byte {
 	d.begin(b, now.Len())
 	now.Compare(old, d.add)
@@ -96,7 +97,7 @@ func (d *Differ) add(p loop.StatePart) {
 		n := common(old[place:], now[lit:])
 		if n < longCopy && len(d.out) >= doubtAt {
 			patience = min(2*patience, maxPatience)
-			if i, p, long := d.findLong(old, now, lit); long > 0 {
+			if i, p, long := d.findLong(old, now, lit, place); long > 0 {
 				lit, place, n = i, p, long
 				patience = minPatience
 			}
@@ -185,18 +186,36 @@ func shortLiteral(old, now []byte) (n int, ok bool) {
 	return 0, false
 }
 
-// findLong looks for a long copy that begins soon after a place in now. n is 0 if there is none.
-func (d *Differ) findLong(old, now []byte, from int) (lit, place, n int) {
+// findLong looks for a long copy that begins soon after a place in now, and is better than going on from a place
+// in old. n is 0 if there is none.
+func (d *Differ) findLong(old, now []byte, from, at int) (lit, place, n int) {
 	for i := from; i < from+2*diffBlock; i++ { // two blocks, since one may have lost its entry to another
 		p, ok := d.find(old, now, i)
 		if !ok {
 			continue
 		}
-		if n := common(old[p:], now[i:]); n >= longCopy {
+		if n := common(old[p:], now[i:]); n >= longCopy && differsOften(old[min(at+i-from, len(old)):], now[i:i+n]) {
 			return i, p, n
 		}
 	}
 	return 0, 0, 0
+}
+
+// differsOften reports whether old is too short for now, or differs from it in manyChanges places. Otherwise a copy of
+// now is no sign that it has moved: a run of zeros or of tiles is found in many places.
+func differsOften(old, now []byte) bool {
+	if len(old) < len(now) {
+		return true
+	}
+	at := 0
+	for range manyChanges {
+		at += common(old[at:], now[at:])
+		if at == len(now) {
+			return false
+		}
+		at = min(at+diffBlock, len(now))
+	}
+	return true
 }
 
 // find looks for a block of old that equals now at i.

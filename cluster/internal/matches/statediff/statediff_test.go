@@ -80,6 +80,24 @@ func TestDiffFindsFramesThatHaveMoved(t *testing.T) {
 	}
 }
 
+// The runs of a tile map are found all over it, but it has not moved.
+func TestDiffStaysInStepWithRepeatedData(t *testing.T) {
+	const changes = 1000
+	random := rand.New(rand.NewPCG(1, 2))
+	var old []byte
+	for len(old) < 256<<10 {
+		old = append(old, bytes.Repeat([]byte{byte(random.IntN(4))}, 1+random.IntN(400))...)
+	}
+	now := bytes.Clone(old)
+	for range changes {
+		now[random.IntN(len(now))] = 9
+	}
+	var d Differ
+	if diff := d.Append(nil, old, now); len(diff) > 5*changes {
+		t.Errorf("%d bytes", len(diff))
+	}
+}
+
 func replace(b []byte, at, n int) []byte {
 	b = bytes.Clone(b)
 	for i := range n {

@@ -38,7 +38,7 @@ func childrenOf(pages []*Page) (children []*Page) {
 	return children
 }
 
-// compareLevel is Compare for pages of one height. Those that both lists have are in the same order, that of their keys.
+// compareLevel is Compare for pages of one height. Those that both lists have are in the order of their keys in each.
 func compareLevel(old, now []*Page, shared func(*Page), changed func(old, now []*Page)) {
 	between := func(old, now []*Page) {
 		switch {

@@ -40,6 +40,7 @@ const (
 	minPatience, maxPatience = 32, 256 // those bytes; they double while it knows nothing better
 	oldPerPatience           = 128     // the first time waits longer for a larger state, whose table costs more
 	longCopy                 = 128     // bytes that are better
+	minDoubted               = 1024    // bytes that must be left for that to pay
 	manyChanges              = 8       // if they save so many places
 )
 
@@ -95,7 +96,7 @@ func (d *Differ) add(p loop.StatePart) {
 			break
 		}
 		n := common(old[place:], now[lit:])
-		if n < longCopy && len(d.out) >= doubtAt {
+		if n < longCopy && len(d.out) >= doubtAt && len(now)-lit >= minDoubted {
 			patience = min(2*patience, maxPatience)
 			if i, p, long := d.findLong(old, now, lit, place); long > 0 {
 				lit, place, n = i, p, long

@@ -28,8 +28,8 @@ type peerLoad struct {
 
 var peerLoads = []peerLoad{
 	{"crowd", "a crowd with 500 monsters", "crowd", "crowd", "crowd.ts", 1, 200, 500, 0},
-	{"teams", "matches of 16", "empty", "movers", "server.ts", 15, 16, 0, 0},
-	{"duels", "duels", "empty", "movers", "server.ts", 60, 2, 0, 0},
+	{"teams", "matches of 16", "empty", "movers", "server.ts", 30, 16, 0, 0},
+	{"duels", "duels", "empty", "movers", "server.ts", 100, 2, 0, 0},
 	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", "server.ts", 30, 4, 100, 2000},
 }
 

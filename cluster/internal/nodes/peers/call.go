@@ -25,12 +25,12 @@ func (p *Peers) served(ctx context.Context, from, name string, body []byte) ([]b
 	if from != p.cfg.ID && forOperators[name] && !p.admits(from) {
 		return nil, asCallError(Unavailable("node %s is not a member of the cluster", from))
 	}
-	h, ok := p.handlers[name]
+	h, ok := p.handlers.Load(name)
 	if !ok {
 		// Nodes of other versions may ask for what this one does not do: to them and their callers it is as if it were not there.
 		return nil, asCallError(Unavailable("node %s %v %s", p.cfg.ID, errNoMethod, name))
 	}
-	return h.serve(ctx, from, body)
+	return h.(Handler).serve(ctx, from, body)
 }
 
 // forOperators are the calls by which nodes pass on what operators want. Gossip knows a node that lost its key within seconds, while its link lives on: such a

@@ -66,9 +66,9 @@ func Handle[In, Out any](m Method[In, Out], f func(ctx context.Context, from str
 	}}
 }
 
-// Serve lets other nodes, and this one, call some methods. It replaces their earlier handlers. Before Join only.
+// Serve lets other nodes, and this one, call some methods. It replaces their earlier handlers.
 func (p *Peers) Serve(handlers ...Handler) {
 	for _, h := range handlers {
-		p.handlers[h.name] = h
+		p.handlers.Store(h.name, h)
 	}
 }

@@ -44,18 +44,18 @@ type Peers struct {
 	Wall func() time.Time // replaces the machine's clock for Now, in tests; static after Connect
 
 	// static after Join
-	cfg      Config
-	began    time.Time
-	life     context.Context // ends with the node
-	end      context.CancelFunc
-	handlers map[string]Handler
-	links    *link.Links     // nil: alone
-	members  *member.Members // nil: alone
-	meta     member.Meta     // of this node
-	cert     [32]byte
+	cfg     Config
+	began   time.Time
+	life    context.Context // ends with the node
+	end     context.CancelFunc
+	links   *link.Links     // nil: alone
+	members *member.Members // nil: alone
+	meta    member.Meta     // of this node
+	cert    [32]byte
 
 	gossipFrom time.Time // when gossip's first round began; zero: alone
 
+	handlers sync.Map       // of Handler, by name
 	work     sync.WaitGroup // what Go runs
 	askedAll atomic.Uint64  // calls of CallAll
 	clock    clock
@@ -98,7 +98,6 @@ func New(cfg Config) *Peers {
 	p.clock.viewed, p.clock.settled = make(chan struct{}, 1), make(chan struct{})
 	p.regions.from, p.regions.lost = map[string]trips{}, map[string]time.Time{}
 	p.strain.until = map[string]time.Time{}
-	p.handlers = map[string]Handler{}
 	p.Serve(Handle(hereMethod, p.here))
 	p.life, p.end = context.WithCancel(context.Background())
 	return p

@@ -216,7 +216,7 @@ var rules = map[string]rule{
 	"cluster/internal/base/directory":     {own: []string{"cluster/internal/base/binread"}, not: remote},
 	"cluster/internal/nodes/place":        {not: impure},
 	"cluster/internal/matches/guard":      {own: []string{"cluster/internal/base/binread"}, not: impure},
-	"cluster/internal/matches/statediff":  {own: []string{"cluster/internal/base/binread"}, not: impure},
+	"cluster/internal/matches/statediff":  {own: []string{"cluster/internal/base/binread", "game/loop"}, not: impure},
 	"cluster/internal/matches/replaycost": {own: []string{"cluster/internal/matches/statediff", "game", "game/journal", "game/loop"},
 		not: []string{"net", "os", "log"}},
 	"cluster/internal/matches/replica": {own: []string{"cluster/internal/base/binread", "cluster/internal/matches/statediff", "game",

@@ -110,8 +110,9 @@ func (e *Encoder) SlowToRead() bool {
 
 // AppendStart appends the start of a file with a state.
 func (e *Encoder) AppendStart(b []byte, d *Description, h *journal.Header, tick uint32, state *loop.State) []byte {
-	e.hz, e.tick, e.size, e.since = uint32(h.Hz), tick, state.Len(), 0
-	e.diffs = 0
+	e.hz, e.tick = uint32(h.Hz), tick
+	e.size = state.Len()
+	e.since, e.diffs = 0, 0
 	e.base.Set(state)
 	return AppendState(b, d, h, tick, state.Bytes())
 }
@@ -139,7 +140,8 @@ func (e *Encoder) AppendDiff(b []byte, tick uint32, state *loop.State) []byte {
 		return e.differ.AppendState(binary.LittleEndian.AppendUint32(b, tick), &e.base, state)
 	})
 	e.base.Set(state)
-	e.tick, e.size, e.since = tick, len(b)-start, 0
+	e.tick = tick
+	e.size, e.since = len(b)-start, 0
 	e.diffs++
 	return b
 }

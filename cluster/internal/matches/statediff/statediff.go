@@ -74,7 +74,8 @@ func (d *Differ) AppendState(b []byte, old, now *loop.State) []byte {
 
 func (d *Differ) begin(b []byte, length int) {
 	d.out, d.literal = binary.AppendUvarint(b, uint64(length)), d.literal[:0]
-	d.place, d.copying, d.passed = 0, 0, 0
+	d.place, d.copying = 0, 0
+	d.passed = 0
 }
 
 func (d *Differ) add(p loop.StatePart) {
@@ -99,8 +100,8 @@ func (d *Differ) add(p loop.StatePart) {
 		if n < longCopy && len(d.out) >= doubtAt && len(now)-lit >= minDoubted {
 			patience = min(2*patience, maxPatience)
 			if i, p, long := d.findLong(old, now, lit, place); long > 0 {
-				lit, place, n = i, p, long
-				patience = minPatience
+				lit, place = i, p
+				n, patience = long, minPatience
 			}
 			doubtAt = len(d.out) + patience
 		}

@@ -59,7 +59,8 @@ func TestDiffIsSmall(t *testing.T) {
 
 // The history for lag compensation loses its oldest frame in each tick, and the frames differ in few bytes.
 func TestDiffFindsFramesThatHaveMoved(t *testing.T) {
-	const rows, size, frames = 150, 24, 16
+	const rows, size = 150, 24
+	const frames = 16
 	frame, random := make([]byte, rows*size), rand.NewChaCha8([32]byte{})
 	_, _ = random.Read(frame) // never fails
 	var history []byte

@@ -116,14 +116,17 @@ const (
 
 	// Format12 has topics, and differs from Format11 in how a match is played.
 	Format12 Format = 12
+
+	// Format13 differs from Format12 in how a match is played.
+	Format13 Format = 13
 )
 
 // Latest returns the highest format that this program makes and reads. It is no constant, because it rises with
 // releases.
-func Latest() Format { return Format12 }
+func Latest() Format { return Format13 }
 
 // Previous is the highest format of the previous release. A node starts matches in no earlier one.
-const Previous = Format11
+const Previous = Format12
 
 // EventKind extends game.EventKind by what only the loop sees.
 type EventKind = game.EventKind

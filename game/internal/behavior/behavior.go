@@ -108,6 +108,11 @@ const (
 	RemovedSaves   = Behavior(journal.Format12) // a save that leaves the state is stored as it was last
 
 	Topics = Behavior(journal.Format12) // a match can publish, and hears what others do
+
+	InheritedSaves = Behavior(journal.Format13) // in TypeScript, a new element that names no save gets its player's
+	ExactClasses   = Behavior(journal.Format13) // in TypeScript, an instance that would lose fields is a mistake
+	WorldGrants    = Behavior(journal.Format13) // a world that ends hands its waiting grants to the store
+	MailGames      = Behavior(journal.Format13) // without input and Step, a long seat hold makes a game turn-based
 )
 
 // An Amendment is a correction that v0.6.0 made without a new format. Before Amendments, the first one that makes a

@@ -224,11 +224,20 @@ func TestBadValuesAreExplained(t *testing.T) {
 	}
 }
 
-func TestNumericTag(t *testing.T) {
-	objects := render(t, variants(t)["full"]...)
-	image := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0].Image
-	if !strings.HasSuffix(image, ":20260101") {
-		t.Errorf("image %s", image)
+func TestATagIsKeptOrRefused(t *testing.T) {
+	for _, tag := range []string{"1.0", "1.10", "0042", "1234e56", "20260101", "20260101.0"} {
+		objects := render(t, "--set", "image.repository=mygame,image.tag="+tag)
+		if image := objects["StatefulSet mygame"].Spec.Template.Spec.Containers[0].Image; image != "mygame:"+tag {
+			t.Errorf("the tag %s gives the image %s", tag, image)
+		}
+		file := filepath.Join(t.TempDir(), "values.yaml")
+		if err := os.WriteFile(file, []byte("image: {repository: mygame, tag: "+tag+"}"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		c := command(t, os.DevNull, "helm", "template", "mygame", chart, "--kube-version", "1.30.0", "-f", file)
+		if out, err := c.CombinedOutput(); err == nil || !strings.Contains(string(out), "put the tag in quotes") {
+			t.Errorf("the tag %s without quotes: %v, %.300s", tag, err, out)
+		}
 	}
 }
 

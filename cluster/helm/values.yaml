@@ -1,7 +1,7 @@
 image:
   # Your game's image. Its entry point must be the game's program, as in the Dockerfile from overtime new. Required.
   repository: ""
-  # Required. Use a new tag for each build: only a changed tag starts a rolling upgrade.
+  # Required, in quotes. Use a new tag for each build: only a changed tag starts a rolling upgrade.
   tag: ""
   pullPolicy: IfNotPresent
   # Names of Secrets with credentials for the registry.

@@ -1,4 +1,4 @@
-image: {tag: 20260101, pullSecrets: [registry]}
+image: {tag: "20260101", pullSecrets: [registry]}
 replicas: 5
 ingress: {annotations: {example.com/note: "a: b"}}
 service: {type: LoadBalancer, port: 8080, annotations: {example.com/note: b}}

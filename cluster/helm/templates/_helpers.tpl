@@ -21,8 +21,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
 {{- define "overtime.image" -}}
 {{- $repository := required "set image.repository to your game's image" .Values.image.repository }}
 {{- $tag := required "set image.tag to the tag of your game's image" .Values.image.tag }}
-{{- /* A values file makes a float of 20260101. */}}
-{{- if kindIs "float64" $tag }}{{ $tag = int64 $tag }}{{ end }}
+{{- /* A values file makes 1 of 1.0, and 34 of 0042. --set makes an integer only of digits that it can keep. */}}
+{{- if kindIs "float64" $tag }}
+  {{- fail (printf "image.tag was read as the number %v, which may not be how it is spelled: put the tag in quotes, or use --set-string" $tag) }}
+{{- end }}
 {{- printf "%s:%v" $repository $tag }}
 {{- end }}
 

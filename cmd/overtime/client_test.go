@@ -23,7 +23,7 @@ func TestListIfOutside(t *testing.T) {
 	}
 	root := p.RealRoot()
 	want := []string{filepath.Join(root, "fenced"), filepath.Join(root, "..", "beside")}
-	if got := engines.Listed(root); !slices.Equal(got, want) {
+	if got, _ := engines.Listed(root); !slices.Equal(got, want) {
 		t.Errorf("listed %q, want %q", got, want)
 	}
 }

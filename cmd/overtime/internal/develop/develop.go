@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/bots/relay"
+	"github.com/overtime-server/overtime/cmd/overtime/internal/engines"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/project"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
 	"github.com/overtime-server/overtime/netcode/token"
@@ -320,6 +321,9 @@ func (d *developer) replace(ctx context.Context, build uint32, saved time.Time, 
 
 // rewriteClients brings the npm packages and the generated types in step with a program.
 func (d *developer) rewriteClients(ctx context.Context, running *program) {
+	if _, err := engines.Listed(d.Project.RealRoot()); err != nil {
+		d.say("client", "%v", err)
+	}
 	changed, err := rewritePackages(ctx, d.Project)
 	for _, dir := range changed {
 		d.say("", "updated the client in %s", dir)

@@ -24,7 +24,8 @@ var (
 
 // clientRoots returns the folders that a game's clients are in: its module, and those that it lists.
 func clientRoots(p *project.Project) []string {
-	return append([]string{p.OwnRoot()}, engines.Listed(p.RealRoot())...)
+	listed, _ := engines.Listed(p.RealRoot()) // rewriteClients reports the error
+	return append([]string{p.OwnRoot()}, listed...)
 }
 
 // RewriteTypes updates every file below some folders that "overtime types" has written, and returns those that changed.

@@ -135,8 +135,32 @@ func TestList(t *testing.T) {
 		}
 	}
 	text := read(t, root, listFile)
-	if !slices.Equal(Listed(root), []string{a, b}) || text != listHeader+"../a\n../with space\n" {
-		t.Errorf("listed %q in\n%s", Listed(root), text)
+	got, err := Listed(root)
+	if !slices.Equal(got, []string{a, b}) || text != listHeader+"../a\n../with space\n" {
+		t.Errorf("listed %q in\n%s: %v", got, text, err)
+	}
+}
+
+func TestAListFromPowerShellIsReadOrRefused(t *testing.T) {
+	for name, c := range map[string]struct{ list, cause string }{
+		"written with >":      {"\xff\xfea\x00\r\x00\n\x00", ""},
+		"with a mark":         {"\xef\xbb\xbfa\r\n", ""},
+		"extended with >>":    {"a\nb\x00\r\x00\n\x00", "line 2 has an unsupported encoding"},
+		"in a legacy charset": {"M\xfchle\r\n", "line 1 has an unsupported encoding"},
+	} {
+		root := t.TempDir()
+		if err := os.WriteFile(filepath.Join(root, listFile), []byte(c.list), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		added := AddToList(root, filepath.Join(root, "new"))
+		got, err := Listed(root)
+		if c.cause == "" && !slices.Equal(got, []string{filepath.Join(root, "a"), filepath.Join(root, "new")}) {
+			t.Errorf("%s: listed %q: %v", name, got, err)
+		}
+		isKept := read(t, root, listFile) == c.list
+		if c.cause != "" && (err == nil || added == nil || !strings.Contains(err.Error(), c.cause) || !isKept) {
+			t.Errorf("%s: %v, %v; the file is kept: %t", name, added, err, isKept)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package engines
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -19,10 +20,25 @@ const listFile = "overtime-clients.txt"
 
 const listHeader = "# Client projects in which \"overtime dev\" rewrites the generated types, one folder per line.\n"
 
-// Listed returns the folders in the list of the module at root, as absolute paths. They need not exist.
-func Listed(root string) (dirs []string) {
-	list, _ := os.ReadFile(filepath.Join(root, listFile)) // most games have none
-	list, _ = textfile.Decode(list)                       // a path may have any bytes
+// readList returns the text of the list of the module at root. Most games have none, which is like an empty one.
+func readList(root string) ([]byte, error) {
+	file := filepath.Join(root, listFile)
+	list, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return []byte(listHeader), nil
+	} else if err != nil {
+		return nil, err
+	}
+	if list, err = textfile.Decode(list); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	return list, nil
+}
+
+// Listed returns the folders in the list of the module at root, as absolute paths. They need not exist. The error says
+// why the list cannot be read.
+func Listed(root string) (dirs []string, err error) {
+	list, err := readList(root)
 	for line := range strings.Lines(string(list)) {
 		dir := filepath.FromSlash(strings.TrimSpace(line))
 		if dir == "" || dir[0] == '#' {
@@ -33,25 +49,23 @@ func Listed(root string) (dirs []string) {
 		}
 		dirs = append(dirs, filepath.Clean(dir))
 	}
-	return dirs
+	return dirs, err
 }
 
 // AddToList adds a folder to the list of the module at root, unless it is there. Both paths are absolute.
 func AddToList(root, dir string) error {
-	if slices.Contains(Listed(root), dir) {
-		return nil
+	if dirs, err := Listed(root); err != nil || slices.Contains(dirs, dir) {
+		return err
 	}
-	file := filepath.Join(root, listFile)
-	list, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		list = []byte(listHeader)
-	} else if err != nil {
+	list, err := readList(root)
+	if err != nil {
 		return err
 	}
 	if rel, err := filepath.Rel(root, dir); err == nil { // it fails between drives
 		dir = rel
 	}
-	return os.WriteFile(file, append(bytes.TrimRight(list, "\r\n"), "\n"+filepath.ToSlash(dir)+"\n"...), 0o644)
+	list = append(bytes.TrimRight(list, "\r\n"), "\n"+filepath.ToSlash(dir)+"\n"...)
+	return os.WriteFile(filepath.Join(root, listFile), list, 0o644)
 }
 
 // IsCache reports whether a folder is one of the large ones that the Unity editor writes into a project.

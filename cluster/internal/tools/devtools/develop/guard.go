@@ -247,7 +247,7 @@ func (g *guarded) Stalled() bool { return g.still }
 func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 	var mu sync.Mutex // held during each call of the host
 	givenUp := false  // then a Step that still runs must not reach the match
-	host := t.Host
+	host, before := t.Host, slices.Clone(t.Players)
 	effects := &tentative{HostProxy: loop.HostProxy{Done: mu.Unlock, To: func() game.Host {
 		mu.Lock()
 		if givenUp {
@@ -271,17 +271,20 @@ func (g *guarded) attempt(t *game.Tick, step func(*game.Tick)) ([]byte, error) {
 		saved = m.Save(make([]byte, 0, size+size/8))
 		return nil
 	})
-	if err == nil {
-		effects.commit()
-		return saved, nil
-	}
 	if errors.Is(err, sandbox.ErrStuck) {
 		mu.Lock()
 		givenUp = true
 		mu.Unlock()
 		g.rows = nil
 	}
-	return nil, fmt.Errorf("tick %d: %w", t.N, err)
+	for _, p := range before {
+		host.SetTeam(p.Number, p.Team)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("tick %d: %w", t.N, err)
+	}
+	effects.commit()
+	return saved, nil
 }
 
 // rowsWriter returns a function that puts a match's rows, and leaves the rows that it keeps for the loop alone.

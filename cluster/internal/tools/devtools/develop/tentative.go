@@ -37,6 +37,20 @@ func (h *tentative) Send(to game.Channel, msg []byte) {
 	h.hold(msg, func(msg []byte) { h.HostProxy.Send(to, msg) })
 }
 
+// SetTeam implements game.Host. The game sees the change at once, so attempt takes it back before commit repeats it.
+func (h *tentative) SetTeam(player, team uint32) {
+	h.HostProxy.SetTeam(player, team)
+	h.hold(nil, func([]byte) { h.HostProxy.SetTeam(player, team) })
+}
+
+// Kick implements game.Host.
+func (h *tentative) Kick(player uint32, why string) {
+	h.hold(nil, func([]byte) { h.HostProxy.Kick(player, why) })
+}
+
+// Lock implements game.Host.
+func (h *tentative) Lock(on bool) { h.hold(nil, func([]byte) { h.HostProxy.Lock(on) }) }
+
 // End implements game.Host.
 func (h *tentative) End(result []byte) { h.hold(result, h.HostProxy.End) }
 

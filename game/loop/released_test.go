@@ -91,6 +91,7 @@ func (c *chronicle) Step(t *game.Tick) {
 const thirdRelease, fourthRelease, fifthRelease = "474c762", "ba55478c", "b0b1f30e"
 const seventhRelease, eighthRelease = "4e77b4b4", "40fc204c"
 const ninthRelease, tenthRelease = "dfba0691", "0d35825c"
+const eleventhRelease = "6d4f6377"
 
 // chronicleRecords returns the ticks of a match, with every kind of event that a release wrote in a format.
 func chronicleRecords(release string, format journal.Format) []journal.Record {
@@ -196,6 +197,15 @@ func chronicleRecords(release string, format journal.Format) []journal.Record {
 			records[7+i].Events = append(records[7+i].Events, e)
 		}
 	}
+	if format >= journal.Format12 {
+		for i, e := range []journal.Event{
+			{Kind: journal.EventDelivery, Number: 4 | 3<<8, Data: []byte(`newskey"hello"`)},
+			{Kind: journal.EventThrottle, Player: 1},
+			{Kind: journal.EventPardon, Data: []byte("bot")},
+		} {
+			records[7+i].Events = append(records[7+i].Events, e)
+		}
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}
@@ -219,6 +229,9 @@ func recordChronicle(t *testing.T, release string, format journal.Format) []byte
 		head.World = false
 		head.Pinned, head.LargePayloads = true, true
 		head.Static = "\x01\x03\x00\xfc\xffmap" // one stored block
+	}
+	if format >= journal.Format12 {
+		head.LargeSaves, head.SmallSaves, head.MergedSaves = false, true, true
 	}
 	var file bytes.Buffer
 	w, err := journal.NewWriter(&file, head)
@@ -264,6 +277,7 @@ func TestReleasedFormats(t *testing.T) {
 		{eighthRelease, 9, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{ninthRelease, 10, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 		{tenthRelease, 11, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
+		{eleventhRelease, 12, world + "parting!|paused 2 25|<nil> <nil>|left 8|left 2|left 3"},
 	} {
 		release, format, notes := sample.release, sample.format, sample.notes
 		t.Run(fmt.Sprint(release, "/", format), func(t *testing.T) {

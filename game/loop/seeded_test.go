@@ -28,7 +28,7 @@ func TestSeededMatchesRepeatTheRelease(t *testing.T) {
 		seeds = 6
 	}
 	for format, release := range map[journal.Format]string{
-		6: "4e77b4b4", 7: "4e77b4b4", 8: "4e77b4b4", 9: "40fc204c", 10: "dfba0691", 11: "0d35825c",
+		6: "4e77b4b4", 7: "4e77b4b4", 8: "4e77b4b4", 9: "40fc204c", 10: "dfba0691", 11: "0d35825c", 12: "6d4f6377",
 	} {
 		name := fmt.Sprintf("testdata/%s/seeded%d.txt", release, format)
 		var got []string

@@ -28,3 +28,14 @@ func TestReleasedUnionsAndCollections(t *testing.T) {
 	sim.Match.(game.Migrator).Migrate(tick, game.Migration{From: 1, To: 2, Hz: sim.Setup.Hz})
 	expect(t, sim, "look", "{}", `"sword 3 1,long-bow 1.5 ü|long-bow 0.5 é|ghost"`)
 }
+
+func TestReleasedInstancesOfSeveralClasses(t *testing.T) {
+	t.Parallel()
+	state, err := os.ReadFile("testdata/6d4f6377/zone.state")
+	check(t, err)
+	sim := newSim(t, zoneOf(t), 0)
+	sim.Join(game.Player{ID: "ann"})
+	sim.Step()
+	check(t, sim.Match.Load(state))
+	expect(t, sim, "look", `["id","hp","chill"]`, `"Rat 10 0 -,Hero 11 - -,Ghost 40 9 3"`)
+}

@@ -5,7 +5,7 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// ball is the game of testdata/40fc204c, dfba0691 and 0d35825c, so it must not change. The teams of odd and even
+// ball is the game of testdata/40fc204c and the later samples, so it must not change. The teams of odd and even
 // numbers are secret.
 type ball[T any] struct {
 	Steps int32 `show:"all"`

@@ -26,11 +26,13 @@ import (
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
-// These tests open what v0.8.0 to v0.10.0 stored; see README.md in their folders.
+// These tests open what v0.8.0 to v0.11.0 stored; see README.md in their folders.
 const (
 	eighthRelease release = "../../../../testdata/40fc204c"
 	ninthRelease  release = "../../../../testdata/dfba0691"
 	tenthRelease  release = "../../../../testdata/0d35825c"
+
+	eleventhRelease release = "../../../../testdata/6d4f6377"
 )
 
 type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]string)
@@ -38,7 +40,7 @@ type ballTest func(w *simtest.DiskWorld, n *simtest.Node, names map[string]strin
 // openBalls runs a test with version 2 of the game on a copy of a data folder, with and without a confirmed upgrade.
 // load returns that folder, and the address of its store.
 func openBalls(t *testing.T, load func(release, *testing.T) (data, address string), test ballTest) {
-	for _, r := range []release{eighthRelease, ninthRelease, tenthRelease} {
+	for _, r := range []release{eighthRelease, ninthRelease, tenthRelease, eleventhRelease} {
 		t.Run(filepath.Base(string(r)), func(t *testing.T) { r.openBalls(t, load, test) })
 	}
 }
@@ -229,6 +231,25 @@ func TestSimReleasedLinkOfAnOperator(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSimReleasedFailedRoundIsTriedAgain(t *testing.T) {
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		rounds := make(chan cluster.Result, 8)
+		w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) {
+			c.Games, c.SecretFile, c.Store = ballGames[ballSilver](2), "", ""
+			c.OnResult = func(r cluster.Result, _ *cluster.Writes) { rounds <- r }
+		}}
+		names := eleventhRelease.names(w.T, "written")
+		w.Boot(w.Backup(eleventhRelease.path("data")))
+		time.Sleep(2 * time.Minute)
+		if len(rounds) != 1 {
+			w.T.Fatalf("the hook has run %d times", len(rounds))
+		}
+		if r := <-rounds; r.Match != names["running"] || r.Round != 1 || string(r.Result) != "4" {
+			w.T.Errorf("the hook has got %+v", r)
+		}
+	})
 }
 
 // The file has both sales only as records, and says so.

@@ -8,7 +8,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
@@ -99,7 +98,6 @@ func (n *Node) openIdentities() (err error) {
 	cfg := identity.Config{
 		Peers: n.peers, Data: n.cfg.Data, Log: n.cfg.Log,
 		Enabled: func() bool { return len(n.playerSettings.Load().Providers) > 0 },
-		OneID:   func() bool { return n.upgrade.Format() >= journal.Format12 },
 		Games:   map[string]bool{}, IsAccount: signin.IsAccount,
 	}
 	for _, def := range n.cfg.Games {

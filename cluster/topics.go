@@ -8,7 +8,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/game/structs"
 )
 
@@ -37,10 +36,10 @@ func (n *Node) Publish(ctx context.Context, p game.Publication) error {
 	return n.topics.Publish(p)
 }
 
-// checkTopics returns why the cluster's format may have no topics, or nil.
+// checkTopics refuses publications until the node knows its cluster, whose other nodes would miss them.
 func (n *Node) checkTopics() error {
 	if !n.upgrade.Known() {
 		return peers.Because(fmt.Errorf("%w: the node is still joining its cluster", game.ErrCallRefused), vocab.ErrBusy)
 	}
-	return loop.CheckTopics(n.upgrade.Format())
+	return nil
 }

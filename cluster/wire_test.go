@@ -48,15 +48,15 @@ func TestEarlyReleasesAreRefused(t *testing.T) {
 		wire, format uint8
 		oldJoins     bool
 	}{
-		{1, 0, false}, {4, 7, true}, {6, 9, false}, {7, 10, false}, {7, 10, true}, {8, 10, false}, {8, 10, true},
+		{1, 0, false}, {4, 7, true}, {7, 10, false}, {8, 11, false}, {8, 11, true}, {9, 11, false}, {9, 11, true},
 	} {
 		var log logtest.Buffer
 		configure := func(c *cluster.Config, old bool) {
 			if old {
 				nodetest.Env(c).Gossip = func(m *member.Config) {
 					m.Meta.Wire, m.Meta.Format, m.Admit = x.wire, x.format, nil
-					if x.format == 10 { // once confirmed, v0.9.0 announces 8, and accepts the same versions as before
-						m.WireMin, m.WireMax = 6, 8
+					if x.format == 11 { // once confirmed, v0.10.0 announces 9, and accepts the same versions as before
+						m.WireMin, m.WireMax = 7, 9
 					}
 				}
 			} else {

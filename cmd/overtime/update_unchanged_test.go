@@ -29,11 +29,7 @@ type difference struct {
 }
 
 // differences has only changes from which users gain, and whose upgrade step is in the changelog.
-var differences = []difference{{
-	key:    "basics/refusals/after a kick",
-	now:    `403 player-removed "the player was removed from this match, and can return within 60 min"`,
-	reason: "a kicked player learns for how long they stay out",
-}}
+var differences []difference
 
 // TestUnchangedGames plays games that follow the last release's manual, and compares what their players see with what
 // that release gave: in a cluster that still has its match format, and in one with the newest.

@@ -43,8 +43,8 @@ type publisher struct {
 	topic  string
 }
 
-// CheckTopics returns nil if a match of a format has topics, and otherwise an error that wraps game.ErrCallRefused.
-func CheckTopics(f journal.Format) error {
+// checkTopics returns nil if a match of a format has topics, and otherwise an error that wraps game.ErrCallRefused.
+func checkTopics(f journal.Format) error {
 	if behavior.Topics.In(f) {
 		return nil
 	}
@@ -163,7 +163,7 @@ func (h host) Publish(p game.Publication, by hosting.Publisher) error {
 
 // admit returns why the game may not publish something now, if so. The texts can become part of its state.
 func (c *Core) admit(p *game.Publication, by hosting.Publisher) (topicRefusal, error) {
-	if err := CheckTopics(c.head.Format); err != nil {
+	if err := checkTopics(c.head.Format); err != nil {
 		return refusedFormat, err
 	}
 	if why, err := checkPublication(p); err != nil {

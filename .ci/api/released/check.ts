@@ -28,6 +28,7 @@ export const values = [
   same<typeof old.local>(now.local),
   same<typeof old.preloadLocal>(now.preloadLocal),
   same<typeof old.hasServer>(now.hasServer),
+  same<typeof old.showAnnouncements>(now.showAnnouncements),
   same<Bind>(now.bind),
   same<OpenReplay>(now.openReplay),
   same<ShowReplayBar>(now.showReplayBar),

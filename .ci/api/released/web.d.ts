@@ -25,308 +25,9 @@ export interface Features {
         readonly version: number;
     }[];
 }
-export interface PageOptions {
-    after?: string | undefined;
-    limit?: number;
-    signal?: AbortSignal;
-}
-export interface BoardOptions extends PageOptions {
-    around?: 'me';
-    token?: string;
-}
-export interface ReportOptions {
-    text?: string;
-    token?: string;
-    signal?: AbortSignal;
-}
-export interface BoardEntry {
-    readonly rank: number;
-    readonly playerId: string;
-    readonly stableId?: string;
-    readonly name: string;
-    readonly points: number;
-    readonly rounds: number;
-}
-export interface Board {
-    readonly entries: readonly BoardEntry[];
-    readonly me: BoardEntry | undefined;
-    readonly next: string | undefined;
-}
-export interface Profile {
-    readonly playerId: string;
-    readonly stableId: string;
-    readonly name: string;
-    readonly account: boolean;
-    readonly scores: Readonly<Record<string, number>>;
-    readonly ratings: Readonly<Record<string, number>>;
-    readonly saves: Readonly<Record<string, Uint8Array>>;
-}
-export interface RatingChange {
-    readonly queue: string;
-    readonly state: 'rated' | 'unrated';
-    readonly round?: number;
-    readonly before?: number;
-    readonly after?: number;
-    readonly reason?: string;
-    readonly text?: string;
-}
-type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & {
-    player_id: string;
-    stable_id?: string;
-};
-type SentProfile = Sent<Profile> & {
-    saves: Record<string, string>;
-};
-export declare function readBoard(b: {
-    entries: Sent<BoardEntry>[];
-    me?: Sent<BoardEntry>;
-    next?: string;
-}): Board;
-export declare function readProfile({ player_id: playerId, stable_id: stableId, ...p }: SentProfile): Profile;
-export declare function query(values: Record<string, string | number | undefined>): string;
-export {};
-export interface Answer {
-    readonly status: number;
-    readonly there: boolean;
-    readonly text: string;
-}
-export type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
-export declare function beside(url: string, path: string): string;
-export declare function answers(fetcher: Fetch, url: string): Promise<boolean>;
-export declare function ask(fetcher: Fetch, url: string): Promise<Answer>;
-export declare const isType: (r: Response, type: string) => boolean;
-export interface Problem {
-    text: string;
-    type: string;
-    line?: {
-        token?: string;
-        position?: number;
-        rest_s?: number;
-        guest_token?: string;
-    } | undefined;
-}
-export declare function problem(r: Response): Promise<Problem>;
-export declare function hint(text: string): void;
-export declare function nobody(host: string, status: number): string;
-export declare const PENDING = "pending=true";
-export declare class ServerError extends Error {
-    readonly status: number;
-    readonly type: string;
-    readonly retryMs: number;
-    readonly reason?: string | undefined;
-    readonly name = "ServerError";
-    constructor(
-    message: string, 
-    status: number, 
-    type: string, 
-    retryMs: number, 
-    reason?: string | undefined);
-    get outdated(): boolean;
-}
-export declare const isCrowded: (err: ServerError) => boolean;
-export declare const isForeign: (err: ServerError) => boolean;
-export declare const lines: WeakMap<ServerError, {
-    token?: string;
-    position?: number;
-    rest_s?: number;
-    guest_token?: string;
-} | undefined>;
-export interface Call {
-    method?: string;
-    body?: object;
-    token?: string | undefined;
-    signal?: AbortSignal | undefined;
-    once?: boolean;
-    own?: boolean;
-    about?: string | undefined;
-    cache?: RequestCache | undefined;
-}
-export declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
-export declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
-export declare function readJson<T>(r: Response, signal?: AbortSignal): Promise<T>;
-export declare const withQuery: (path: string, query: string) => string;
-export declare function stating(path: string, version: number | undefined): string;
-export type Fields = Readonly<Record<string, unknown>>;
-export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, c?: Call): Promise<T>;
-export declare function find(fetcher: Fetch, base: string | URL, match: string): Promise<string>;
-export declare function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T>;
-export interface WaitOptions {
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
-}
-export interface LineToken {
-    get(): string | undefined;
-    set(token: string | undefined): void;
-}
-export declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
-export declare function waitInLine<T>(request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>, { signal, onStatus }: WaitOptions, superseded?: AbortSignal, kept?: LineToken): Promise<T>;
-export declare const PAUSE_MS = 1000;
-export declare const STALE_AFTER = 5;
-export interface ReadyCheck {
-    readonly leftMs: number;
-    readonly accepted: number;
-    readonly players: number;
-    readonly mine: boolean;
-}
-export interface QueueStatus {
-    readonly state: 'gathering' | 'waiting';
-    readonly text: string;
-    readonly waitedMs: number;
-    readonly reason?: string;
-    readonly estimateMs?: number;
-    readonly position?: number;
-    readonly region?: string;
-    readonly hopeless?: boolean;
-    readonly accept?: ReadyCheck;
-}
-export interface QueueOptions {
-    name?: string;
-    party?: string | undefined;
-    latency?: Readonly<Record<string, number>>;
-    roles?: readonly string[];
-    choices?: Readonly<Record<string, readonly string[]>>;
-    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
-    onStatus?: (status: QueueStatus) => void;
-    signal?: AbortSignal;
-}
-interface QueueTicket<P> {
-    ticket_id?: string;
-    state: QueueStatus['state'] | 'accepting' | 'assigned' | 'expired';
-    text: string;
-    waited_s: number;
-    reason?: string;
-    estimate_s?: number;
-    position?: number;
-    rest_s?: number;
-    line_token?: string;
-    region?: string;
-    hopeless?: boolean;
-    accept?: Omit<ReadyCheck, 'leftMs'> & {
-        id: string;
-        left_s: number;
-    };
-    place?: P;
-    role?: string;
-    choices?: Record<string, string>;
-}
-export declare function refusalStatus(err: ServerError, began: number): QueueStatus;
-export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, roles, choices, accept, onStatus }: QueueOptions, stop: AbortController, forgetLatency: () => void, kept: LineToken): Promise<QueueTicket<P>>;
-export declare function retryPause(last: ServerError, failures: number, keepPlace: boolean): number;
-export declare function patiently<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T>;
-export declare const pollSeconds: (position?: number) => number;
-export {};
-export interface Store {
-    getItem(key: string): string | null;
-    setItem(key: string, value: string): void;
-    removeItem(key: string): void;
-}
-export interface Guest {
-    readonly id: string;
-    readonly token: string;
-}
-export interface Spot {
-    readonly id: string | undefined;
-    readonly token: string;
-    readonly at: number;
-}
-export interface Seat {
-    readonly match: string;
-    readonly url: string;
-    readonly token: string;
-    readonly resume: string;
-    readonly at: number;
-    readonly game?: string | undefined;
-    readonly player?: string | undefined;
-    readonly stableId?: string | undefined;
-    readonly owner?: string | undefined;
-    readonly spectator?: boolean | undefined;
-    readonly code?: string | undefined;
-    readonly region?: string | undefined;
-    readonly named?: string | undefined;
-    readonly name?: string | undefined;
-    readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
-}
-export declare class Kept<T extends object> {
-    constructor(store: () => Store | undefined, key: string, 
-    valid?: (v: T) => boolean);
-    get(): T | undefined;
-    set(v: T | undefined): void;
-    once<R>(name: string, request: () => Promise<R>): Promise<R>;
-}
-export declare const tab: () => Store | undefined;
-export declare const browser: () => Store | undefined;
-export interface RegionLatency {
-    readonly name: string;
-    readonly latencyMs: number;
-}
-export declare class RegionMeter {
-    constructor(fetcher: Fetch, listRegions: () => Promise<{
-        regions: {
-            name: string;
-            url: string;
-        }[];
-    }>, store: () => Store | undefined, key: string);
-    measure(): Promise<RegionLatency[]>;
-    nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean, path: string, signal?: AbortSignal): Promise<T>;
-    forget(): void;
-}
-export interface RoomOptions extends WaitOptions {
-    game?: string;
-    name?: string;
-    public?: boolean;
-    seats?: number;
-    settings?: unknown;
-}
-export interface JoinCodeOptions extends WaitOptions {
-    code: string;
-    name?: string;
-}
-export interface Room {
-    readonly code: string;
-    readonly game: string;
-    readonly host: string;
-    readonly players: number;
-    readonly seats: number;
-    readonly settings?: unknown;
-    readonly region?: string;
-}
-export interface RoomPage {
-    readonly rooms: readonly Room[];
-    readonly next?: string;
-}
-export interface OwnMatch {
-    readonly match: string;
-    readonly code?: string;
-    readonly game: string;
-    readonly players: number;
-    readonly seats: number;
-}
-export interface OwnResult<R = unknown> {
-    readonly match: string;
-    readonly code?: string;
-    readonly game: string;
-    readonly outcome: string;
-    readonly ended: string;
-    readonly player?: number;
-    readonly team?: number;
-    readonly result?: R;
-}
-export type Listed<T> = Omit<T, 'match'> & {
-    match_id: string;
-};
-export declare function readListed<T extends {
-    match: string;
-}>(list: Listed<T>[]): T[];
-export interface BackoffOptions {
-    firstMs?: number;
-    maxMs?: number;
-    random?: () => number;
-}
-export declare class Backoff {
-    constructor(options?: BackoffOptions);
-    next(): number;
-    get attempts(): number;
-    reset(): void;
+export declare function guarded<T>(f: () => T): T | undefined;
+export declare class Emitter<E> {
+    on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
 }
 export declare class Table {
     constructor(view: DataView, pos?: number);
@@ -589,10 +290,6 @@ export declare function equal(a: Int32Array, b: Int32Array): boolean;
 export declare function advance(rows: Rows, k: number, mentions?: readonly Mention[]): Rows;
 export declare function viewHash(rows: Rows): number;
 export declare function rowHash(id: number, kind: Kind, values: Int32Array, moved: Int32Array): number;
-export declare function guarded<T>(f: () => T): T | undefined;
-export declare class Emitter<E> {
-    on<K extends keyof E>(sort: K, f: (e: E[K]) => void): () => void;
-}
 export type TextTable = ReadonlyMap<number, number>;
 export declare class Texts {
     get table(): TextTable;
@@ -690,6 +387,17 @@ export type Action = 'resume' | 'backoff' | 'move' | 'retry' | 'lobby' | 'stop';
 export declare const OUTDATED = 4012;
 export declare function actionFor(code: number): Action;
 export declare function closeText(code: number): string;
+export interface BackoffOptions {
+    firstMs?: number;
+    maxMs?: number;
+    random?: () => number;
+}
+export declare class Backoff {
+    constructor(options?: BackoffOptions);
+    next(): number;
+    get attempts(): number;
+    reset(): void;
+}
 export declare function isPlayed(seat: {
     token: string;
     resume: string;
@@ -719,6 +427,29 @@ export declare class Entry {
     anew(): boolean;
     another(): Promise<string> | undefined;
 }
+export interface Answer {
+    readonly status: number;
+    readonly there: boolean;
+    readonly text: string;
+}
+export type Fetch = (url: string, init?: RequestInit) => Promise<Response>;
+export declare function beside(url: string, path: string): string;
+export declare function answers(fetcher: Fetch, url: string): Promise<boolean>;
+export declare function ask(fetcher: Fetch, url: string): Promise<Answer>;
+export declare const isType: (r: Response, type: string) => boolean;
+export interface Problem {
+    text: string;
+    type: string;
+    line?: {
+        token?: string;
+        position?: number;
+        rest_s?: number;
+        guest_token?: string;
+    } | undefined;
+}
+export declare function problem(r: Response): Promise<Problem>;
+export declare function hint(text: string): void;
+export declare function nobody(host: string, status: number): string;
 export declare class LossPolicy {
     inherit(before: LossPolicy, now: number): void;
     noteMessage(now: number, size: number): void;
@@ -1169,6 +900,48 @@ export declare class Playhead {
     load(path: string, records: readonly SegmentRecord[]): void;
     advance(seconds: number, speed: number): Generator<Cue>;
 }
+export declare const PENDING = "pending=true";
+export declare class ServerError extends Error {
+    readonly status: number;
+    readonly type: string;
+    readonly retryMs: number;
+    readonly reason?: string | undefined;
+    readonly name = "ServerError";
+    constructor(
+    message: string, 
+    status: number, 
+    type: string, 
+    retryMs: number, 
+    reason?: string | undefined);
+    get outdated(): boolean;
+}
+export declare const isCrowded: (err: ServerError) => boolean;
+export declare const isForeign: (err: ServerError) => boolean;
+export declare const lines: WeakMap<ServerError, {
+    token?: string;
+    position?: number;
+    rest_s?: number;
+    guest_token?: string;
+} | undefined>;
+export interface Call {
+    method?: string;
+    body?: object;
+    token?: string | undefined;
+    signal?: AbortSignal | undefined;
+    once?: boolean;
+    own?: boolean;
+    about?: string | undefined;
+    cache?: RequestCache | undefined;
+}
+export declare function pause(ms: number, signal?: AbortSignal): Promise<void>;
+export declare function call(fetcher: Fetch, base: string | URL, path: string, c?: Call): Promise<Response>;
+export declare function readJson<T>(r: Response, signal?: AbortSignal): Promise<T>;
+export declare const withQuery: (path: string, query: string) => string;
+export declare function stating(path: string, version: number | undefined): string;
+export type Fields = Readonly<Record<string, unknown>>;
+export declare function post<T>(fetcher: Fetch, base: string | URL, path: string, fields: Fields, c?: Call): Promise<T>;
+export declare function find(fetcher: Fetch, base: string | URL, match: string): Promise<string>;
+export declare function unlessAborted<T>(request: Promise<T>, signal?: AbortSignal): Promise<T>;
 export declare const damaged: (position: number) => ServerError;
 export declare class ReplaySource {
     constructor(fetcher: Fetch, server: string, link: string, singleUrl: boolean, clientVersion?: number | undefined);
@@ -1312,6 +1085,234 @@ export declare class Client<G extends Kinds = AnyKinds> extends Emitter<Events> 
     stats(): Stats;
     get resting(): boolean;
 }
+export declare function showAnnouncements<G extends Kinds>(client: Client<G>): () => void;
+export interface PageOptions {
+    after?: string | undefined;
+    limit?: number;
+    signal?: AbortSignal;
+}
+export interface BoardOptions extends PageOptions {
+    around?: 'me';
+    token?: string;
+}
+export interface ReportOptions {
+    text?: string;
+    token?: string;
+    signal?: AbortSignal;
+}
+export interface BoardEntry {
+    readonly rank: number;
+    readonly playerId: string;
+    readonly stableId?: string;
+    readonly name: string;
+    readonly points: number;
+    readonly rounds: number;
+}
+export interface Board {
+    readonly entries: readonly BoardEntry[];
+    readonly me: BoardEntry | undefined;
+    readonly next: string | undefined;
+}
+export interface Profile {
+    readonly playerId: string;
+    readonly stableId: string;
+    readonly name: string;
+    readonly account: boolean;
+    readonly scores: Readonly<Record<string, number>>;
+    readonly ratings: Readonly<Record<string, number>>;
+    readonly saves: Readonly<Record<string, Uint8Array>>;
+}
+export interface RatingChange {
+    readonly queue: string;
+    readonly state: 'rated' | 'unrated';
+    readonly round?: number;
+    readonly before?: number;
+    readonly after?: number;
+    readonly reason?: string;
+    readonly text?: string;
+}
+type Sent<T> = Omit<T, 'playerId' | 'stableId' | 'saves'> & {
+    player_id: string;
+    stable_id?: string;
+};
+type SentProfile = Sent<Profile> & {
+    saves: Record<string, string>;
+};
+export declare function readBoard(b: {
+    entries: Sent<BoardEntry>[];
+    me?: Sent<BoardEntry>;
+    next?: string;
+}): Board;
+export declare function readProfile({ player_id: playerId, stable_id: stableId, ...p }: SentProfile): Profile;
+export declare function query(values: Record<string, string | number | undefined>): string;
+export {};
+export interface WaitOptions {
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+export interface LineToken {
+    get(): string | undefined;
+    set(token: string | undefined): void;
+}
+export declare function describeWait({ text, estimateMs: ms, hopeless }: QueueStatus): string;
+export declare function waitInLine<T>(request: (query: string, signal?: AbortSignal, guest?: string) => Promise<T>, { signal, onStatus }: WaitOptions, superseded?: AbortSignal, kept?: LineToken): Promise<T>;
+export declare const PAUSE_MS = 1000;
+export declare const STALE_AFTER = 5;
+export interface ReadyCheck {
+    readonly leftMs: number;
+    readonly accepted: number;
+    readonly players: number;
+    readonly mine: boolean;
+}
+export interface QueueStatus {
+    readonly state: 'gathering' | 'waiting';
+    readonly text: string;
+    readonly waitedMs: number;
+    readonly reason?: string;
+    readonly estimateMs?: number;
+    readonly position?: number;
+    readonly region?: string;
+    readonly hopeless?: boolean;
+    readonly accept?: ReadyCheck;
+}
+export interface QueueOptions {
+    name?: string;
+    party?: string | undefined;
+    latency?: Readonly<Record<string, number>>;
+    roles?: readonly string[];
+    choices?: Readonly<Record<string, readonly string[]>>;
+    accept?: (check: ReadyCheck, signal: AbortSignal) => boolean | Promise<boolean>;
+    onStatus?: (status: QueueStatus) => void;
+    signal?: AbortSignal;
+}
+interface QueueTicket<P> {
+    ticket_id?: string;
+    state: QueueStatus['state'] | 'accepting' | 'assigned' | 'expired';
+    text: string;
+    waited_s: number;
+    reason?: string;
+    estimate_s?: number;
+    position?: number;
+    rest_s?: number;
+    line_token?: string;
+    region?: string;
+    hopeless?: boolean;
+    accept?: Omit<ReadyCheck, 'leftMs'> & {
+        id: string;
+        left_s: number;
+    };
+    place?: P;
+    role?: string;
+    choices?: Record<string, string>;
+}
+export declare function refusalStatus(err: ServerError, began: number): QueueStatus;
+export declare function waitInQueue<P>(request: (path: string, c: Call) => Promise<QueueTicket<P>>, queue: string, { name, party, latency, roles, choices, accept, onStatus }: QueueOptions, stop: AbortController, forgetLatency: () => void, kept: LineToken): Promise<QueueTicket<P>>;
+export declare function retryPause(last: ServerError, failures: number, keepPlace: boolean): number;
+export declare function patiently<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+export declare const pollSeconds: (position?: number) => number;
+export {};
+export interface Store {
+    getItem(key: string): string | null;
+    setItem(key: string, value: string): void;
+    removeItem(key: string): void;
+}
+export interface Guest {
+    readonly id: string;
+    readonly token: string;
+}
+export interface Spot {
+    readonly id: string | undefined;
+    readonly token: string;
+    readonly at: number;
+}
+export interface Seat {
+    readonly match: string;
+    readonly url: string;
+    readonly token: string;
+    readonly resume: string;
+    readonly at: number;
+    readonly game?: string | undefined;
+    readonly player?: string | undefined;
+    readonly stableId?: string | undefined;
+    readonly owner?: string | undefined;
+    readonly spectator?: boolean | undefined;
+    readonly code?: string | undefined;
+    readonly region?: string | undefined;
+    readonly named?: string | undefined;
+    readonly name?: string | undefined;
+    readonly origin?: Pick<Seat, 'match' | 'game'> | undefined;
+}
+export declare class Kept<T extends object> {
+    constructor(store: () => Store | undefined, key: string, 
+    valid?: (v: T) => boolean);
+    get(): T | undefined;
+    set(v: T | undefined): void;
+    once<R>(name: string, request: () => Promise<R>): Promise<R>;
+}
+export declare const tab: () => Store | undefined;
+export declare const browser: () => Store | undefined;
+export interface RegionLatency {
+    readonly name: string;
+    readonly latencyMs: number;
+}
+export declare class RegionMeter {
+    constructor(fetcher: Fetch, listRegions: () => Promise<{
+        regions: {
+            name: string;
+            url: string;
+        }[];
+    }>, store: () => Store | undefined, key: string);
+    measure(): Promise<RegionLatency[]>;
+    nearby<T>(request: (fields: Fields) => Promise<T>, chosen: string, canMeasure: boolean, path: string, signal?: AbortSignal): Promise<T>;
+    forget(): void;
+}
+export interface RoomOptions extends WaitOptions {
+    game?: string;
+    name?: string;
+    public?: boolean;
+    seats?: number;
+    settings?: unknown;
+}
+export interface JoinCodeOptions extends WaitOptions {
+    code: string;
+    name?: string;
+}
+export interface Room {
+    readonly code: string;
+    readonly game: string;
+    readonly host: string;
+    readonly players: number;
+    readonly seats: number;
+    readonly settings?: unknown;
+    readonly region?: string;
+}
+export interface RoomPage {
+    readonly rooms: readonly Room[];
+    readonly next?: string;
+}
+export interface OwnMatch {
+    readonly match: string;
+    readonly code?: string;
+    readonly game: string;
+    readonly players: number;
+    readonly seats: number;
+}
+export interface OwnResult<R = unknown> {
+    readonly match: string;
+    readonly code?: string;
+    readonly game: string;
+    readonly outcome: string;
+    readonly ended: string;
+    readonly player?: number;
+    readonly team?: number;
+    readonly result?: R;
+}
+export type Listed<T> = Omit<T, 'match'> & {
+    match_id: string;
+};
+export declare function readListed<T extends {
+    match: string;
+}>(list: Listed<T>[]): T[];
 export interface Fallback {
     readonly matchId: string;
     readonly type: 'not-found' | 'match-over' | 'match-locked' | 'player-removed';
@@ -1401,6 +1402,7 @@ export interface LocalOptions {
     fresh?: boolean;
     services?: Readonly<Record<string, (request: never) => unknown>>;
     onTrouble?: (trouble: LocalTrouble) => void;
+    onProgress?: (share: number) => void;
     files?: string | URL;
 }
 export interface LocalTrouble {

@@ -95,7 +95,7 @@ func (f *Failover) askForMarks() {
 	})
 }
 
-// askAbout asks the nodes that are alive, and tells the groups. A node of an earlier release answers with an error.
+// askAbout asks the nodes that are alive, and tells the groups.
 func (f *Failover) askAbout(orphans []orphan) {
 	nodes, _ := f.fewOthers()
 	ctx, cancel := f.peers.Within(peers.CallTime)

@@ -113,16 +113,8 @@ func (m *Match) SeatID(player string) string {
 	return m.seatID(i, pending, player)
 }
 
-// seatIDs returns the ids whose seats in this match are a player's.
-func (m *Match) seatIDs(player string) []string {
-	return m.players.SeatIDs(m.Config().Game.Name, player)
-}
-
-// SeatIDs returns the ids whose seats and tickets in a game are a player's, beginning with the given one.
-func (h *Host) SeatIDs(game, player string) []string { return h.cfg.Players.SeatIDs(game, player) }
-
 func (m *Match) seatID(i *loop.Info, pending []Reservation, player string) string {
-	ids := m.seatIDs(player)
+	ids := m.players.SeatIDs(player)
 	if k := identity.Index(i.Present, ids); k >= 0 {
 		return i.Present[k]
 	}

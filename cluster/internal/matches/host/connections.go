@@ -33,7 +33,7 @@ func (h *Host) connectionsOf(players []string) []Connection {
 	list := []Connection{}
 	for _, player := range players {
 		for _, m := range h.Seated(player) {
-			i, ids := m.Info(), m.seatIDs(player)
+			i, ids := m.Info(), m.players.SeatIDs(player)
 			for k := range i.Roster {
 				if p := &i.Roster[k]; slices.Contains(ids, p.ID) && isOnline(i, p) {
 					list = append(list, Connection{player, p.Name, i.ID, i.Game, m.Config().Name})

@@ -1,10 +1,8 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/game/loop"
@@ -123,16 +121,7 @@ func (m *Match) Follow(on bool, heirs []string, again func()) (ready bool) {
 
 // SeatedAsleep is Disk.Seated for a player. It wakes no match.
 func (h *Host) SeatedAsleep(ctx context.Context, scope Scope, player string) ([]vocab.Match, error) {
-	ids := h.cfg.Players.IDs(player)
-	list, err := h.disk.Seated(ctx, scope, ids)
-	narrower := func(m vocab.Match) bool { return len(h.SeatIDs(m.Game, player)) < len(ids) }
-	if !slices.ContainsFunc(list, narrower) {
-		return list, err
-	}
-	own, failed := h.disk.Seated(ctx, scope, h.cfg.Players.OwnIDs(player))
-	return slices.DeleteFunc(list, func(m vocab.Match) bool {
-		return narrower(m) && !slices.ContainsFunc(own, func(x vocab.Match) bool { return x.ID == m.ID })
-	}), cmp.Or(err, failed)
+	return h.disk.Seated(ctx, scope, h.cfg.Players.SeatIDs(player))
 }
 
 // Summary shows a match as the API does, with its roster and the results of its rounds.

@@ -58,7 +58,7 @@ type Whereabouts struct {
 
 	Awaiting bool `json:"awaiting,omitempty"`
 
-	// Online has no order, and may have repeats. In one node's answer, nil says that its release cannot tell.
+	// Online has no order, and may have repeats. The previous release takes an answer without it for a partial one.
 	Online []Connection `json:"online,omitzero"`
 
 	Moving []string `json:"moving,omitempty"` // in one node's answer: see Host.noteDeparture
@@ -135,7 +135,6 @@ func (h *Host) subjects(q PlayerQuery) (ids []string) {
 
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
 	got, err := peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
-	got.Partial = got.Partial || err == nil && len(q.Online) > 0 && got.Online == nil
 	return got, err
 }
 
@@ -262,7 +261,7 @@ func (h *Host) seatsAsleep(ctx context.Context, scope Scope, player string) (lis
 // inbound names the player by the first of their ids. The receiver may know them by another.
 func (h *Host) inbound(ids []string) (list []Arrival) {
 	for _, m := range h.indexed(&h.coming, ids) {
-		i, own := m.Info(), m.seatIDs(ids[0])
+		i, own := m.Info(), m.players.SeatIDs(ids[0])
 		for _, in := range i.Inbound {
 			if i.Outcome == 0 && slices.Contains(own, in.ID) {
 				in.ID = ids[0]

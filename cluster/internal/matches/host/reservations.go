@@ -168,7 +168,7 @@ func (m *Match) Assigned(player string) (seat Reservation, found bool) {
 }
 
 func (m *Match) assigned(i *loop.Info, pending []Reservation, player string) (seat Reservation, found bool) {
-	ids := m.seatIDs(player)
+	ids := m.players.SeatIDs(player)
 	for _, r := range pending {
 		if r.Ticket != "" && slices.Contains(ids, r.Player) {
 			return r, true

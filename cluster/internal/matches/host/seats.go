@@ -60,7 +60,7 @@ func (x *seatIndex) of(player string) []string {
 // Seated returns the matches of this node in which a player or spectator has a seat, also one that is kept for them.
 func (h *Host) Seated(player string) []*Match {
 	return slices.DeleteFunc(h.indexed(&h.seats, h.cfg.Players.IDs(player)), func(m *Match) bool {
-		return !slices.Contains(h.indexed(&h.seats, m.seatIDs(player)), m)
+		return !slices.Contains(h.indexed(&h.seats, m.players.SeatIDs(player)), m)
 	})
 }
 

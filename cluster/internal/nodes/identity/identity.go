@@ -35,7 +35,6 @@ type Config struct {
 	Log     *slog.Logger
 	Enabled func() bool // whether players can sign in
 
-	OneID     func() bool // see Registry.OneID; nil: never
 	IsAccount func(id string) bool
 	Games     map[string]bool // by name: game.Def.StableIDs
 
@@ -114,16 +113,8 @@ func (r *Registry) IDs(player string) []string {
 	return r.table.group(player, r.table.owner(player))
 }
 
-// SeatIDs is IDs for the seats and tickets of one game; see SharesSeats.
-func (r *Registry) SeatIDs(game, player string) []string {
-	if r.SharesSeats(game) {
-		return r.IDs(player)
-	}
-	return r.OwnIDs(player)
-}
-
-// OwnIDs is IDs without the guests who have kept their own progress, for whom a game must not take the account.
-func (r *Registry) OwnIDs(player string) []string {
+// SeatIDs is IDs without the guests who have kept their own progress, for whom a game must not take the account.
+func (r *Registry) SeatIDs(player string) []string {
 	ids := r.IDs(player)
 	if len(ids) == 1 {
 		return ids

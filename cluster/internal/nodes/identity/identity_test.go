@@ -22,6 +22,7 @@ func open(t *testing.T, cfg Config) *Registry {
 		cfg.Games = map[string]bool{"town": true, "duel": false}
 	}
 	cfg.Log, cfg.Enabled = slog.New(slog.DiscardHandler), func() bool { return true }
+	cfg.IsAccount = func(id string) bool { return id[0] == 'u' }
 	cfg.Peers = peers.New(peers.Config{ID: "n", Log: cfg.Log})
 	if cfg.Deleted == nil {
 		cfg.Deleted = func(context.Context, string) (time.Time, error) { return time.Time{}, nil }

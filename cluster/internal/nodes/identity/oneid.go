@@ -28,9 +28,6 @@ type Adoption struct {
 	Moved  bool   // the guest belongs to the account
 }
 
-// OneID reports whether a sign-in keeps a player's id. That waits until an upgrade is confirmed.
-func (r *Registry) OneID() bool { return r != nil && r.cfg.OneID != nil && r.cfg.OneID() }
-
 // UsesFirstGuest reports whether a game knows an early account by its first guest. Routes, whose game is "", and later
 // games do so if all recorded games do.
 func (r *Registry) UsesFirstGuest(game string) bool {
@@ -41,11 +38,8 @@ func (r *Registry) UsesFirstGuest(game string) bool {
 	if uses, listed := games[game]; listed {
 		return uses
 	}
-	return r.OneID() && len(games) > 0 && !slices.Contains(slices.Collect(maps.Values(games)), false)
+	return len(games) > 0 && !slices.Contains(slices.Collect(maps.Values(games)), false)
 }
-
-// SharesSeats reports whether in a game an account has the seats of a guest who has kept their own progress.
-func (r *Registry) SharesSeats(game string) bool { return !r.OneID() && !r.UsesFirstGuest(game) }
 
 func (r *Registry) earlyGames() map[string]bool {
 	if recorded := r.recorded.Load(); recorded != nil {
@@ -55,7 +49,7 @@ func (r *Registry) earlyGames() map[string]bool {
 }
 
 func (r *Registry) lacksRecord() bool {
-	return r.cfg.RecordGames != nil && r.recorded.Load() == nil && r.OneID() && r.cfg.Enabled()
+	return r.cfg.RecordGames != nil && r.recorded.Load() == nil && r.cfg.Enabled()
 }
 
 // recordGames makes the store's list of games this node's, so that it holds whatever later programs declare.
@@ -116,7 +110,7 @@ func (r *Registry) lookUp(player string) (id, first string) {
 
 func (r *Registry) mayBeEarly(player string) bool {
 	id, first := r.lookUp(player)
-	return id == "" && (!r.OneID() || first != "" || r.cfg.IsAccount(player))
+	return id == "" && (first != "" || r.cfg.IsAccount(player))
 }
 
 func (r *Registry) needsStore(game, player string) bool {
@@ -157,7 +151,7 @@ func (r *Registry) Recall(ctx context.Context, player, id string) {
 	if err := r.load(ctx, player, loadTimeout); hasStore && err == nil {
 		return
 	}
-	if _, known := r.linkOf(player); known || !r.OneID() || !r.cfg.Enabled() || !r.cfg.IsAccount(player) {
+	if _, known := r.linkOf(player); known || !r.cfg.Enabled() || !r.cfg.IsAccount(player) {
 		return
 	}
 	if _, first := r.lookUp(player); !hasStore && first == "" {
@@ -211,7 +205,7 @@ func renamed(old Link, account, id string, seated bool) []Link {
 // Seat makes a player's id final. Call it before they take a seat. If the store does not respond, it learns of an
 // account's seat at a later load.
 func (r *Registry) Seat(ctx context.Context, player string) {
-	if !r.OneID() || !r.cfg.Enabled() {
+	if !r.Enabled() {
 		return
 	}
 	err := r.load(ctx, player, loadTimeout)

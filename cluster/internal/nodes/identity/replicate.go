@@ -95,8 +95,8 @@ func (r *Registry) catchUp(links []Link) {
 	r.add(links)
 }
 
-// Run fetches the links that this node has missed, rewrites the file after a disk error, and records the games once the
-// upgrade is confirmed, until the node stops.
+// Run fetches the links that this node has missed, rewrites the file after a disk error, and records the games, until
+// the node stops.
 func (r *Registry) Run() {
 	for {
 		_ = r.recordGames(r.cfg.Peers.Life()) // it is tried again

@@ -26,8 +26,10 @@ func TestFolderDecidesOnASingleNode(t *testing.T) {
 		{stageFile, `{"format":9,"stage":3}`, converted},
 		{stageFile, `{"format":10,"stage":1}`, converted},
 		{stageFile, `{"format":10,"stage":3}`, converted},
-		{stageFile, `{"format":11,"stage":1}`, state{11, fresh}},
-		{stageFile, `{"format":11,"stage":3}`, state{11, confirmed}},
+		{stageFile, `{"format":11,"stage":1}`, converted},
+		{stageFile, `{"format":11,"stage":3}`, converted},
+		{stageFile, `{"format":12,"stage":1}`, state{12, fresh}},
+		{stageFile, `{"format":12,"stage":3}`, state{12, confirmed}},
 		{stageFile, `{"format":7,"stage":3}`, converted},
 		{stageFile, `{"form`, converted},
 	} {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -82,14 +81,6 @@ func TestASlowOnResultHoldsUpNothing(t *testing.T) {
 			t.Errorf("the save is not stored: %v", err)
 		}
 		time.Sleep(15 * time.Second)
-		wantTotal(t, ada, 11)
-	})
-}
-
-func TestOnResultHasOneAttemptBeforeTheConfirmation(t *testing.T) {
-	simtest.Loopback(t, func(t *testing.T) {
-		cfg := cluster.Config{ConfirmFormat: int(journal.Format11)}
-		_, ada := playTwoRounds(t, &cfg, func() { panic("the backend is down") })
 		wantTotal(t, ada, 11)
 	})
 }

@@ -168,7 +168,7 @@ func (a *API) addTicket(ctx context.Context, queue, room string, party []entrant
 
 // member returns the position of a player in a ticket, or -1.
 func (a *API) member(t controller.Ticket, player string) int {
-	for _, id := range a.host.SeatIDs(t.Game, player) {
+	for _, id := range a.cfg.Players.SeatIDs(player) {
 		if i := slices.Index(t.Players(), id); i >= 0 {
 			return i
 		}
@@ -276,11 +276,8 @@ func (a *API) status(r *http.Request, q pollRequest) (ticket, error) {
 	switch t.State {
 	case matchmaker.Assigned:
 		v := Visit{Action: "ticket", Game: t.Game, Match: t.Match, Queue: t.Queue}
-		// An account keeps its name on the ticket of its guest, unless its own tickets have that id too.
-		if m.ID == g.ID || !a.isAccount(g.ID) || !a.cfg.Players.SharesSeats(t.Game) {
-			g.Name = a.guestName(m.Name)
-			v.nameStays = !t.Polled // only players' own tickets have that
-		}
+		g.Name = a.guestName(m.Name)
+		v.nameStays = !t.Polled // only players' own tickets have that
 		v.Player.Team, v.Player.Claims = uint32(m.Team), m.Claims
 		a.limits.charge(a.caller(r), t.Match)
 		place, err := a.seat(r, g, v, nil)

@@ -100,14 +100,7 @@ func (a *API) signIn(r *http.Request, in signInRequest) (out account, err error)
 		return out, err
 	}
 	g.Name = v.Player.Name
-	if a.cfg.Players.OneID() {
-		out.Kept, err = a.adopt(ctx, guest.ID, g)
-	} else if guest.ID != "" {
-		out.Kept, err = a.link(ctx, guest.ID, g)
-	} else if g.Name != cmp.Or(stored, defaultName) {
-		a.cfg.Progress.SetName(ctx, g.ID, g.Name)
-	}
-	if err != nil {
+	if out.Kept, err = a.adopt(ctx, guest.ID, g); err != nil {
 		return out, err
 	}
 	if guest.ID != "" && !out.Kept {
@@ -146,9 +139,7 @@ func (a *API) providerUnavailable(provider string, err error) error {
 // guestOnly lists the games in which an account does not get the seats of a guest who keeps their own progress.
 func (a *API) guestOnly() (games []string) {
 	for _, def := range a.host.Games() {
-		if !a.cfg.Players.SharesSeats(def.Name) {
-			games = append(games, def.Name)
-		}
+		games = append(games, def.Name)
 	}
 	return games
 }
@@ -156,7 +147,7 @@ func (a *API) guestOnly() (games []string) {
 // idAfterSignIn returns the id that a sign-in is going to give a player, if Config.OnAuth needs that. guest may be "".
 func (a *API) idAfterSignIn(ctx context.Context, guest, account string) (string, error) {
 	players := a.cfg.Players
-	if a.cfg.OnAuth == nil || !players.OneID() {
+	if a.cfg.OnAuth == nil {
 		return account, nil
 	}
 	outcome, err := a.adoption(ctx, store.SignIn{Guest: guest, Account: account}, (*progress.Service).Adoption)
@@ -192,15 +183,4 @@ func (a *API) adopt(ctx context.Context, guest string, to token.Guest) (bool, er
 	}
 	a.cfg.Players.Name(ctx, to.ID, outcome.ID, outcome.Seated)
 	return guest != "" && a.cfg.Players.Link(ctx, guest, to.ID, outcome.Moved), nil
-}
-
-// link is adopt until the upgrade is confirmed. The link is permanent unless the account has progress of its own, in
-// which case the guest keeps theirs.
-func (a *API) link(ctx context.Context, guest string, to token.Guest) (permanent bool, err error) {
-	if permanent = true; a.cfg.Progress != nil {
-		if permanent, err = a.cfg.Progress.Move(ctx, guest, to.ID, to.Name); err != nil {
-			return false, err
-		}
-	}
-	return a.cfg.Players.Link(ctx, guest, to.ID, permanent), nil
 }

@@ -54,14 +54,8 @@ func (s *Service) startAttempt(r *Report, done func(attempt)) bool {
 
 // firstAttempt returns what a round writes. That has a Retry unless the hook has succeeded in time.
 func (s *Service) firstAttempt(r *Report) store.Result {
-	if !s.cfg.OnResult || !s.DB.Store.KeepsFailedRounds() {
-		result, err := s.cfg.Writes(r)
-		if err != nil { // the database may be down, and its schema unknown
-			s.resultFailures.Add(1)
-			s.cfg.Log.Error("OnResult has failed: unless the upgrade is confirmed, only its writes so far count",
-				"match", r.Match, "round", r.Round, "err", err)
-			result.Retry = retryOf(r, database.RetryEvery)
-		}
+	if !s.cfg.OnResult {
+		result, _ := s.cfg.Writes(r) // only the hook can fail
 		return result
 	}
 	inTime, late := make(chan attempt), make(chan struct{})
@@ -134,7 +128,7 @@ func (s *Service) giveUpOverdue(ctx context.Context) {
 func (s *Service) retryRounds(ctx context.Context) {
 	s.giveUpOverdue(ctx)
 	room := maxAttempts/2 - s.attempts.count()
-	if room <= 0 || !s.DB.Store.KeepsFailedRounds() {
+	if room <= 0 {
 		return
 	}
 	var due []store.FailedRound

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/identity"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
@@ -39,24 +38,6 @@ func (s *Service) RatingChanges(ctx context.Context, match, player string) (list
 		return err
 	})
 	return list, err
-}
-
-// Move gives a guest's progress to an account, see store.Store.Move.
-func (s *Service) Move(ctx context.Context, guest, account, name string) (moved bool, err error) {
-	var names []string
-	for _, def := range s.host.Games() {
-		if def.Saves {
-			names = append(names, host.SaveName(def))
-		}
-	}
-	if err := s.Saves.Flush(ctx, account, names...); err != nil { // a save that is not written yet is progress too
-		return false, err
-	}
-	err = s.DB.Write(ctx, func(ctx context.Context) (err error) {
-		moved, err = s.DB.Store.Move(ctx, guest, account, name)
-		return err
-	})
-	return moved, err
 }
 
 // SignIn is store.Store.SignIn.

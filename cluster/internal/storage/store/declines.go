@@ -10,17 +10,11 @@ import (
 
 // The column declined of a grant says why a match has last not accepted it. It is only for operators.
 
-const (
-	declinesSchema = 10
-	maxDecline     = 300 // characters
-)
+const maxDecline = 300 // characters
 
 // NoteDeclines stores why some waiting grants of a player were not accepted, by their ids. A reason that is already
 // known costs no write.
 func (s *Store) NoteDeclines(ctx context.Context, player string, reasons map[int64]string) error {
-	if s.Schema() < declinesSchema {
-		return nil
-	}
 	known, err := s.Declines(ctx, player)
 	for _, id := range slices.Sorted(maps.Keys(reasons)) {
 		why := fmt.Sprintf("%.*s", maxDecline, reasons[id])
@@ -38,9 +32,6 @@ func (s *Store) NoteDeclines(ctx context.Context, player string, reasons map[int
 // Declines returns what NoteDeclines has stored of a player's waiting grants.
 func (s *Store) Declines(ctx context.Context, player string) (map[int64]string, error) {
 	reasons := map[int64]string{}
-	if s.Schema() < declinesSchema {
-		return reasons, nil
-	}
 	var id int64
 	var why string
 	err := s.view(ctx, func(c *conn) {
@@ -52,7 +43,5 @@ func (s *Store) Declines(ctx context.Context, player string) (map[int64]string, 
 
 // forgetDeclines is for a deleted player, whom a game's reasons may name.
 func (c *conn) forgetDeclines(player string) {
-	if c.schema >= declinesSchema {
-		c.exec(`UPDATE overtime_grants SET declined = '' WHERE player = $1 AND declined <> ''`, player)
-	}
+	c.exec(`UPDATE overtime_grants SET declined = '' WHERE player = $1 AND declined <> ''`, player)
 }

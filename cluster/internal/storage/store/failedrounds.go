@@ -21,9 +21,6 @@ type FailedRound struct {
 	Report []byte // that of its Retry
 }
 
-// KeepsFailedRounds reports whether the schema has their table, as of the last query.
-func (s *Store) KeepsFailedRounds() bool { return s.Schema() >= 10 }
-
 func (s *Store) keepFailedRound(ctx context.Context, r *Result) error {
 	return s.update(ctx, func(c *conn) {
 		c.exec(`INSERT INTO overtime_failed_rounds (match_id, round, due, report) VALUES ($1, $2, $3, $4)

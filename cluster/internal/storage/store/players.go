@@ -79,9 +79,6 @@ func (s *Store) Introduce(ctx context.Context, player string) error {
 	if err != nil || settled {
 		return err
 	}
-	if s.Schema() < oneIDSchema {
-		return s.SetName(ctx, player, "")
-	}
 	_, err = s.Settle(ctx, player, "", false)
 	return err
 }

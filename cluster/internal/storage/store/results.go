@@ -62,9 +62,9 @@ type Team struct {
 var ErrRepeat = errors.New("the result is already stored")
 
 // Apply writes a result in one transaction, or returns ErrRepeat. If it finds deleted players, it starts over without
-// them. A result with Retry becomes a FailedRound instead, if the store KeepsFailedRounds.
+// them. A result with Retry becomes a FailedRound instead.
 func (s *Store) Apply(ctx context.Context, r *Result) error {
-	if r.Retry != nil && s.KeepsFailedRounds() {
+	if r.Retry != nil {
 		return s.keepFailedRound(ctx, r)
 	}
 	var standIns []string

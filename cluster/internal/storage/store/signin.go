@@ -3,16 +3,12 @@ package store
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 )
 
 // The row of an account has the id by which the player is known in known_as. That is empty for an account that has
 // signed in before schema 10. A player with a row counts as having had a seat, unless it says that they are seatless.
-
-// oneIDSchema is the first schema with those columns.
-const oneIDSchema = 10
 
 // Identity is what the store knows about the ids of a player.
 type Identity struct {
@@ -26,10 +22,8 @@ type Identity struct {
 func (s *Store) Identity(ctx context.Context, player string) (x Identity, err error) {
 	err = s.view(ctx, func(c *conn) {
 		seatless := 1
-		if c.schema >= oneIDSchema {
-			c.queueRow(`SELECT known_as, seatless FROM overtime_players WHERE id = `+ownerOfFirst, []any{player},
-				&x.ID, &seatless)
-		}
+		c.queueRow(`SELECT known_as, seatless FROM overtime_players WHERE id = `+ownerOfFirst, []any{player},
+			&x.ID, &seatless)
 		x.Owner, x.Guests = c.guests(player)
 		x.Seated = seatless == 0
 	})
@@ -86,23 +80,14 @@ func (c *conn) adoption(in SignIn, guest, account playerRow) Adoption {
 // Adoption returns what SignIn would, and changes nothing.
 func (s *Store) Adoption(ctx context.Context, in SignIn) (a Adoption, err error) {
 	err = s.view(ctx, func(c *conn) {
-		if c.schema >= oneIDSchema {
-			a = c.adoption(in, c.playerRow(in.Guest), c.playerRow(in.Account))
-		}
+		a = c.adoption(in, c.playerRow(in.Guest), c.playerRow(in.Account))
 	})
 	return a, err
 }
 
-// errNoOneID is only possible while a node's format and its store's schema belong to different releases.
-var errNoOneID = errors.New("the database does not have the schema of the cluster's match format yet")
-
 // SignIn stores an account's name and id, and moves a guest's progress to it if it adopts them.
 func (s *Store) SignIn(ctx context.Context, in SignIn) (a Adoption, err error) {
 	err = s.update(ctx, func(c *conn) {
-		if c.schema < oneIDSchema {
-			c.fail(errNoOneID)
-			return
-		}
 		hadGuest, hadAccount := c.playerRow(in.Guest).exists, c.playerRow(in.Account).exists // the lock creates them
 		names := map[string]string{in.Account: in.Name}
 		if in.Guest != "" {
@@ -133,10 +118,6 @@ func seatless(seated bool) int {
 // returns the account's id. It brings no deleted player back.
 func (s *Store) Settle(ctx context.Context, player, id string, seated bool) (knownAs string, err error) {
 	err = s.autocommit(ctx, func(c *conn) {
-		if c.schema < oneIDSchema {
-			c.fail(errNoOneID)
-			return
-		}
 		c.row(`INSERT INTO overtime_players AS p (id, name, seen, known_as, seatless)
 			SELECT CAST($1 AS TEXT), '', CAST($2 AS BIGINT), CAST($3 AS TEXT), CAST($4 AS BIGINT)
 			WHERE EXISTS (SELECT 1 FROM overtime_players WHERE id = $1)
@@ -153,10 +134,6 @@ func (s *Store) Settle(ctx context.Context, player, id string, seated bool) (kno
 // before by their first guests. The first call stores its argument as that list.
 func (s *Store) RecordGames(ctx context.Context, games map[string]bool) (recorded map[string]bool, err error) {
 	read := func(c *conn) {
-		if c.schema < oneIDSchema {
-			c.fail(errNoOneID)
-			return
-		}
 		var game string
 		var byGuest int
 		recorded = map[string]bool{}
@@ -194,10 +171,8 @@ func (s *Store) Identify(ctx context.Context, entries []Entry, byGuest bool) err
 	err := s.view(ctx, func(c *conn) {
 		var account, id string
 		list := parameters(1, len(ids))
-		if c.schema >= oneIDSchema {
-			c.queueEach(`SELECT id, known_as FROM overtime_players WHERE known_as <> '' AND id IN (`+list+`)`, ids,
-				[]any{&account, &id}, func() { knownAs[account] = id })
-		}
+		c.queueEach(`SELECT id, known_as FROM overtime_players WHERE known_as <> '' AND id IN (`+list+`)`, ids,
+			[]any{&account, &id}, func() { knownAs[account] = id })
 		c.each(`SELECT moved_to, id FROM overtime_players WHERE moved_to <> '' AND moved_to IN (`+list+`)
 			ORDER BY move_number DESC, id DESC`, ids, []any{&account, &id}, func() { first[account] = id })
 	})

@@ -78,7 +78,7 @@ func (h hooks) signIn(provider string) cluster.SignIn {
 }
 
 // onResult panics if the function fails, after the writes that it has made. The node then tries again.
-// While the process is down, it waits: a node whose upgrade is not confirmed has only one attempt.
+// While the process is down, it waits.
 func (h hooks) onResult(r cluster.Result, w *cluster.Writes) {
 	players := []object{}
 	for _, p := range r.Players {

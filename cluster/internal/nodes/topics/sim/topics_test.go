@@ -226,7 +226,7 @@ func TestSimANodeThatHangsDelaysNoOther(t *testing.T) {
 }
 
 func TestSimPublishNamesWhyItRefuses(t *testing.T) {
-	for _, format := range []journal.Format{journal.Format11, journal.Latest()} {
+	for _, format := range []journal.Format{journal.Previous, journal.Latest()} {
 		simtest.Run(t, 1, func(w *simtest.World) {
 			w.Change = func(c *cluster.Config) { c.ConfirmFormat = int(format) }
 			n, ctx := w.Add().Node, w.T.Context()
@@ -242,11 +242,7 @@ func TestSimPublishNamesWhyItRefuses(t *testing.T) {
 				"name of topic":       n.Publish(ctx, game.Publication{Data: []byte("1")}),
 				"not valid as JSON":   n.Publish(ctx, game.Publication{TopicKey: chat.Of("all")}),
 			} {
-				invalid := format > journal.Format11
-				if !invalid {
-					cause = "confirm the cluster's upgrade"
-				}
-				if !errors.Is(err, game.ErrCallRefused) || errors.Is(err, admin.ErrInvalid) != invalid ||
+				if !errors.Is(err, game.ErrCallRefused) || !errors.Is(err, admin.ErrInvalid) ||
 					!strings.Contains(err.Error(), cause) {
 					w.Fail("with format %d, want %q: %v", format, cause, err)
 				}

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -55,8 +56,8 @@ func TestSimPlayers(t *testing.T) {
 	}
 }
 
-// unconfirmed gives a run the previous release's rules for a sign-in.
-func unconfirmed(r *playersRun) { r.model.oneID = false }
+// unconfirmed gives a run the previous release's formats.
+func unconfirmed(r *playersRun) { r.format = journal.Previous }
 
 // TestSimPlayerScripts has the scripts with which TestSimPlayers has found faults, and some for each way into a second
 // match.
@@ -128,12 +129,8 @@ func TestSimPlayerScripts(t *testing.T) {
 		{"an outdated seat cannot undo a save", twoSeats + "join 1 0; join 1 1; save 1 0; join 1 0; save 1 0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var options []func(*playersRun)
-			if strings.HasPrefix(c.script, twoSeats) {
-				options = append(options, unconfirmed)
-			}
 			for _, nodes := range []int{1, 3} {
-				if _, failure := runPlayers(t, nodes, strings.Split(c.script, "; "), options...); failure != "" {
+				if _, failure := runPlayers(t, nodes, strings.Split(c.script, "; ")); failure != "" {
 					t.Errorf("%d nodes: %s", nodes, failure)
 				}
 			}
@@ -201,7 +198,7 @@ func runPlayers(t *testing.T, nodes int, script []string, options ...func(*playe
 		ctx, cancel := context.WithCancel(context.Background())
 		r := &playersRun{
 			DiskWorld: &simtest.DiskWorld{World: w}, ctx: ctx,
-			ids: map[*modelPlayer]string{}, places: map[*modelMatch]client.Place{}, model: playersModel{oneID: true},
+			ids: map[*modelPlayer]string{}, places: map[*modelMatch]client.Place{},
 		}
 		defer func() {
 			cancel()

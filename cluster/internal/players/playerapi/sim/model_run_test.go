@@ -41,9 +41,10 @@ type playersRun struct {
 	memberToken string
 	memberSince time.Time
 	saves       int
-	padding     string       // of the saves that routes write; with it, the game has LargeSaves
-	taken       []string     // steps so far
-	turn        atomic.Int64 // of the node that is asked next
+	format      journal.Format // that the nodes confirm, or 0
+	padding     string         // of the saves that routes write; with it, the game has LargeSaves
+	taken       []string       // steps so far
+	turn        atomic.Int64   // of the node that is asked next
 
 	ctx context.Context // ends with the run
 	all sync.WaitGroup
@@ -126,9 +127,7 @@ func (r *playersRun) startNodes(nodes int) {
 	r.Adjust = func(c *cluster.Config) {
 		c.Games[0], c.Players, c.Queues, c.Store, nodetest.Env(c).SharedFile = puppetGame(), players, queues, address,
 			true
-		if !r.model.oneID {
-			c.ConfirmFormat = int(journal.Previous)
-		}
+		c.ConfirmFormat = int(r.format)
 		c.Games[0].LargeSaves = r.padding != ""
 		c.Webhook, c.SeatHold, c.PlayerRate, c.AdminRate = cluster.Webhook{}, time.Hour, 1000, 1000
 		c.SignIn = map[string]cluster.SignIn{"test": func(ctx context.Context, token string) (cluster.Account, error) {

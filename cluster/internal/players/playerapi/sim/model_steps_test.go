@@ -119,7 +119,7 @@ func (r *playersRun) signIn(d *playersTab, n int) bool {
 	if r.want("sign-in", problem, refusal); refusal == "" {
 		bearer, _ := r.Keys.VerifyGuest(got.Token, time.Now()) // or no id is right
 		r.ids[account], d.guestToken = bearer.ID, d.token.Swap(got.Token).(string)
-		if r.model.oneID && kept && !wasMerged && (isFirst || guest.seated || got.Player == r.ids[guest]) {
+		if kept && !wasMerged && (isFirst || guest.seated || got.Player == r.ids[guest]) {
 			account.knownAs = guest
 		}
 		r.want("id", got.Player, r.ids[r.model.known(account)])

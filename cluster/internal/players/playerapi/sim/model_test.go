@@ -52,16 +52,13 @@ func (p *modelPlayer) owner() *modelPlayer {
 // has reports whether the seats, tickets and kicks of q are those of p.
 func (p *modelPlayer) has(q *modelPlayer) bool { return p.owner() == q || p.owner() == q.account }
 
-// owns is has for seats and tickets, which a guest who keeps their progress also keeps if a player has one id.
+// owns is has for seats and tickets, which a guest who keeps their progress also keeps.
 func (m *playersModel) owns(p, q *modelPlayer) bool {
-	return p.has(q) && (!m.oneID || p.owner() == q.owner())
+	return p.has(q) && p.owner() == q.owner()
 }
 
 // known returns whose id p takes a seat under.
 func (m *playersModel) known(p *modelPlayer) *modelPlayer {
-	if !m.oneID {
-		return p
-	}
 	return cmp.Or(p.owner().knownAs, p.owner())
 }
 
@@ -130,7 +127,6 @@ type modelDevice struct {
 }
 
 type playersModel struct {
-	oneID   bool // the upgrade is confirmed
 	players []*modelPlayer
 	linked  []*modelPlayer // guests, in the order of their sign-ins
 	devices []*modelDevice
@@ -172,7 +168,7 @@ func (m *playersModel) signIn(d *modelDevice, account *modelPlayer, declines boo
 	guest.account = account
 	m.linked = append(slices.DeleteFunc(m.linked, func(p *modelPlayer) bool { return p == guest }), guest)
 	hasProgress := account.best != 0 || account.save != "" || len(account.ratings) > 0
-	if !hasProgress && !(m.oneID && (account.seated || declines)) {
+	if !hasProgress && !account.seated && !declines {
 		account.seated = guest.seated
 		if guest.merged = true; account.holder != nil {
 			guest.holder = nil // the manual does not say which of the two matches has the save now

@@ -14,8 +14,6 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
-	"github.com/overtime-server/overtime/game"
-	"github.com/overtime-server/overtime/game/journal"
 )
 
 // wantStrangers checks on all nodes that a guest has nothing to do with an account, which has the given id.
@@ -141,31 +139,6 @@ func TestSimAnAccountLeavesAGuestTheirSeats(t *testing.T) {
 			w.play(way(ada.Token, place.Match))
 			w.wantJoined(place.Match, guest, "g1")
 		}
-	})
-}
-
-func TestSimUntilTheConfirmationSomeGamesPassOnAGuestsSleepingSeat(t *testing.T) {
-	simtest.Seeds(t, 1, func(sim *simtest.World) {
-		w, farm, inn := openFarms(sim, true), farmRules(), farmRules()
-		farm.Def.SeatHold, inn.Def.SeatHold = 3600, 3600
-		inn.Def.Name, farm.Def.StableIDs = "inn", true
-		w.Games, w.Format = []game.Def{farm.Game(), inn.Game()}, journal.Previous
-		w.start()
-		ada := w.returning()
-		visit := func(bearer, body string) string {
-			place := w.request(bearer, "POST /v1/enter", body)
-			w.play(place).hangUp()
-			return place.Match
-		}
-		const toInn = `{"game": "inn", "match_name": "inn"}`
-		own := visit(ada.Token, `{"match_name": "g1"}`)
-		market, bed := visit(w.guest("h"), `{"match_name": "market"}`), visit(w.guest("h"), toInn)
-		w.signIn("h", "ada")
-		w.UntilAllSleep()
-		w.wantSeats(ada.Player, own, bed)
-		w.wantSeats("h", market, bed)
-		visit(ada.Token, toInn)
-		w.wantJoined(bed, "h")
 	})
 }
 

@@ -301,7 +301,7 @@ func TestSimTheFirstGuestStaysTheIDOfAnEarlyAccount(t *testing.T) {
 		}
 		home := wantStable(w.enterFarm(w.guest("g1"), "g1")).Match
 		onFarm(w, home, farmFence, "only the owner")
-		account := wantStable(w.signIn("g1", "ada")).Player
+		account := wantStable(w.signInEarly("g1", "ada")).Player
 		w.UntilAllSleep()
 		w.Redeploy(time.Second) // no node has a link in memory
 

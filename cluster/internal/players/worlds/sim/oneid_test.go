@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/players/signin"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
-	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // innGame is a game without saves and worlds, of whose seats the store hears nothing.
@@ -39,6 +39,17 @@ func (w *farmWorld) wantKnownAs(bearer, game, id string) farmAnswer {
 	w.wantJoined(place.Match, id)
 	visitor.hangUp()
 	return place
+}
+
+// signInEarly stores what releases before v0.11.0 did when a guest signed in, and signs in on a new device.
+func (w *farmWorld) signInEarly(guest, account string) farmAnswer {
+	w.T.Helper()
+	n, id := w.Alive()[0], signin.Account{Issuer: "test", Subject: account}.ID()
+	if moved, err := n.Progress.DB.Store.Move(context.Background(), guest, id, guest); !moved {
+		w.T.Fatalf("the guest's progress has not moved: %v", err)
+	}
+	n.Identities.Link(context.Background(), guest, id, true)
+	return w.signIn("", account)
 }
 
 func (w *farmWorld) wantSignIn(guest, account, id string, kept bool) farmAnswer {
@@ -169,11 +180,7 @@ func TestSimEarlyAccountsKeepTheIDOfEachGame(t *testing.T) {
 				w.Format = journal.Previous
 				w.Games = []game.Def{innGame("inn", c.inn), innGame("tavern", c.tavern)}
 				w.start()
-				ada := w.signIn("g1", "ada")
-				if g, _ := w.Keys.VerifyGuest(ada.Token, time.Now()); g != (token.Guest{ID: ada.Player, Name: "g1",
-					Expiry: g.Expiry}) {
-					w.Fail("the previous release cannot read the token of %+v", g)
-				}
+				ada := w.signInEarly("g1", "ada")
 				idIn := map[bool]string{false: ada.Player, true: "g1"}
 				wantUnchanged := func() {
 					w.wantKnownAs(ada.Token, "inn", idIn[c.inn])

@@ -31,7 +31,7 @@ func (s *Service) presenceIn(i *loop.Info, player string) presence {
 	seated := func(id string) bool {
 		return i.Seated(id) && !slices.Contains(i.Yielded, i.Leases[slices.Index(i.Present, id)])
 	}
-	switch ids := s.host.SeatIDs(i.Game, player); {
+	switch ids := s.players.SeatIDs(player); {
 	case i.Outcome != 0 || !slices.ContainsFunc(ids, seated):
 		return absent
 	case identity.Index(i.Playing, ids) < 0:

@@ -173,7 +173,7 @@ func (s *Service) handleSeat(_ context.Context, _ string, in seatRequest) (strin
 		return "", err
 	}
 	present := m.Info().Present
-	if k := identity.Index(present, s.host.SeatIDs(m.Info().Game, in.Player)); k >= 0 {
+	if k := identity.Index(present, s.players.SeatIDs(in.Player)); k >= 0 {
 		return present[k], nil
 	}
 	return "", nil
@@ -184,7 +184,7 @@ func (s *Service) handleEvict(ctx context.Context, _ string, in seatRequest) (ou
 	if err != nil {
 		return out, err
 	}
-	for _, id := range s.host.SeatIDs(m.Info().Game, in.Player) {
+	for _, id := range s.players.SeatIDs(in.Player) {
 		if err == nil && slices.Contains(m.Info().Present, id) {
 			err = m.Commit(ctx, func() error { return m.Remove(id, "support is correcting your progress") })
 		}

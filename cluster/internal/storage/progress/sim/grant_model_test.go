@@ -113,7 +113,7 @@ func (w *fairWorld) signIn(x *fairgoer) {
 	ctx, account := context.Background(), "account-"+x.guest
 	w.Eventually(time.Minute, func() bool {
 		n := w.node()
-		moved, _ := nodetest.Inside(n).Progress.Move(ctx, x.guest, account, "")
+		moved, _ := nodetest.Inside(n).Progress.DB.Store.Move(ctx, x.guest, account, "")
 		if moved {
 			nodetest.Inside(n).Identities.Link(ctx, x.guest, account, true)
 			x.id.Store(&account)

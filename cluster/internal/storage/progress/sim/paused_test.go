@@ -33,13 +33,13 @@ func (w tables) leavePaused(game string) *tab {
 }
 
 func TestSimLeaverEntersAPausedMatchAgain(t *testing.T) {
-	for format, want := range map[journal.Format]int32{journal.Format11: 70, 0: 69} { // the leave costs a coin
+	for _, format := range []journal.Format{journal.Previous, 0} {
 		atTables(t, format, oneAndThree, func(w tables) {
 			bob := w.leavePaused("live")
 			again := w.open("ga", "live", "north")
 			w.pause(bob, false)
 			again.send("spend 20")
-			w.want(want, 110)
+			w.want(69, 110) // the leave costs a coin
 		})
 	}
 }

@@ -267,7 +267,7 @@ func TestSimLostSignInIsRepeatedBeforeAResult(t *testing.T) {
 			w.T.Fatal(err)
 		}
 		w.GoBack("realm", nil, func() {
-			if moved, err := n.Progress.Move(ctx, "ga", "account", "A"); !moved {
+			if moved, err := n.Progress.DB.Store.Move(ctx, "ga", "account", "A"); !moved {
 				w.T.Fatal(err)
 			}
 			n.Identities.Link(ctx, "ga", "account", true)

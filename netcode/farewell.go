@@ -17,7 +17,7 @@ import (
 
 // farewell is what players must still be told when a match has ended or has kicked them: their last reliable messages
 // and, at the end of a match, the final state. The node keeps it for as long as their seats would have been kept, since
-// any of them may be offline, with or without the server knowing. It does not change once it is stored.
+// any of them may be offline, with or without the server knowing. Once it is stored, only lastSeat.led changes.
 type farewell struct {
 	code    schema.CloseCode
 	reason  string
@@ -37,6 +37,7 @@ type lastSeat struct {
 	lens     *loop.Lens    // of the final state; nil: their own view
 	messages []keptMessage // unacknowledged, oldest first
 	state    frames        // of a kicked player: the state that the messages belong to
+	led      atomic.Bool   // a connection has been told of the transfer
 }
 
 // keptMessage is a reliable message. Its data is shared, because most go to many players.
@@ -275,6 +276,13 @@ func (x *session) tellFarewell(match string) bool {
 	return w != nil && x.tellFrom(w)
 }
 
+// hasEnded reports whether the farewell of a session's player is that of the match's end. Any other is of an earlier
+// stay, and no answer to a player token while the match may come back.
+func (x *session) hasEnded(match string) bool {
+	w := x.srv.farewells.get(match, x.player)
+	return w != nil && w.code == schema.CloseMatchOver
+}
+
 // tellEviction is tellFarewell for a session that has or resumes a seat from which its player was evicted. If its
 // resume token were merely refused, the client would enter again, and take the save back from the newer tab. So this is
 // kept for as long as that token lasts. A new entry has no seat yet, and is not told.
@@ -293,8 +301,11 @@ func (x *session) tellFrom(w *farewell) bool {
 		}
 		x.member.sent, x.member.had = had.Message, had.Message
 	}
+	if x.live.Load() && x.member.seat.Player.Number != seat.Player.Number { // they have come back since
+		return false
+	}
 	if p := seat.Player; seat.To.Match != "" {
-		if x.live.Load() && x.member.seat.Player.Number != p.Number { // they have come back since
+		if seat.led.Swap(true) && x.member.resume == nil { // a player token asks for a new stay
 			return false
 		}
 		x.lead(seat.To, journal.Join{ID: seat.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims})

@@ -271,6 +271,46 @@ func TestMessagesBeforeAKick(t *testing.T) {
 	}
 }
 
+// The farewell of a transfer is for the stay that it has ended.
+func TestPlayerTokenIsNotToldOfAnEarlierStay(t *testing.T) {
+	for _, c := range []struct {
+		route error
+		told  bool // of the transfer, before the match has gone
+		want  schema.CloseCode
+	}{
+		{ErrBusy, true, schema.CloseUnavailable},
+		{ErrBusy, false, schema.CloseUnavailable},
+		{ErrUnloadable, true, schema.CloseUnavailable},
+		{ErrFailed, true, schema.CloseMatchFailed},
+		{ErrUnknownMatch, true, schema.CloseMatchOver},
+		{ErrUnknownMatch, false, schema.CloseRemoved},
+	} {
+		inTown(t, []string{"owner"}, func(t *testing.T, w *town) {
+			e := w.edges["owner"]
+			m := e.match("m", finaleIn(1))
+			e.view(w.ctx, "b", nil)
+			hello := func() *tape {
+				_, r := e.rawHello(schema.Hello{Token: e.token("m", "a")})
+				after(3 * time.Second)
+				return r
+			}
+			_ = m.Admin([]byte("finish"))
+			after(time.Second)
+			seat := loop.Seat{ID: "a", Player: game.Player{Number: 1}, To: loop.Onward{Match: "south", Game: "finale"}}
+			m.Removed(seat, loop.TransferredText, []loop.Message{{Number: 1, Data: []byte("bell")}})
+			if c.told {
+				hello().expect(t, schema.CloseRemoved)
+			}
+			w.answer("owner", always(Route{}, c.route))
+			r := hello()
+			r.expect(t, c.want)
+			if welcomed := r.count(isWelcome) > 0; welcomed != (c.want == schema.CloseRemoved) {
+				t.Errorf("%+v: welcomed: %v", c, welcomed)
+			}
+		})
+	}
+}
+
 func TestEvictedClientGetsItsRepliesAndStaysOut(t *testing.T) {
 	for _, offline := range []time.Duration{0, time.Second, 3 * time.Minute} {
 		virtual(t, nil, func(t *testing.T, ctx context.Context, e *edge) {

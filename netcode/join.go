@@ -164,7 +164,7 @@ func (x *session) enter(e *entry) {
 		switch {
 		case x.closing.Load():
 			return
-		case err != nil && x.tellFarewell(e.match):
+		case err != nil && (e.attach.Resume || x.hasEnded(e.match)) && x.tellFarewell(e.match):
 			return
 		case errors.Is(err, ErrBusy), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 			x.refuse(schema.CloseUnavailable, ErrBusy.Error())
@@ -175,7 +175,7 @@ func (x *session) enter(e *entry) {
 		case errors.Is(err, errPendingRoutes), errors.Is(err, ErrUnloadable):
 			x.refuse(schema.CloseUnavailable, err.Error())
 			return
-		case err != nil && x.tellOnward(nil, e):
+		case err != nil && (x.tellFarewell(e.match) || x.tellOnward(nil, e)):
 			return
 		case err != nil && e.redundant == nil && x.tellEnding(e.match):
 			return

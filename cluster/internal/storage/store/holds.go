@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 )
@@ -14,10 +15,22 @@ type HeldError Lease
 
 func (e HeldError) Error() string { return "the save is held by world " + e.Match }
 
-// Hold is Enter for a world. The new lease is current at once, and all others end for good.
+// ErrFenced means that a copy of a world is out of date: the world has a later owner, or has ended.
+var ErrFenced = errors.New("the world has continued on another node, or has ended")
+
+// Hold is Enter for a world. The new lease is current at once, and all others end for good. It also fails with
+// ErrFenced.
 func (s *Store) Hold(ctx context.Context, x Entrant) (save Stored, lease int64, err error) {
 	err = s.updatePlayers(ctx, []string{x.Player}, func(c *conn) {
+		var fenced int64
+		if x.Term != 0 { // an earlier term in the row is no obstacle: a new owner may not have written it yet
+			c.queueRow(`SELECT 1 FROM overtime_matches WHERE id = $1 AND (term > $2 OR status = 'ended')`,
+				[]any{x.Match, x.Term}, &fenced)
+		}
 		e := c.admit(x)
+		if fenced != 0 {
+			c.fail(ErrFenced)
+		}
 		if c.err != nil {
 			return
 		}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
@@ -60,8 +61,11 @@ func (r *saveRow) latest() int64 { return max(r.newest, r.offer) }
 func issued(lease int64) int64 { return lease >> leaseShift * leaseUnit }
 
 // IsRecent reports whether a lease may have been issued so lately that its match has only just seated the player.
-func (x Lease) IsRecent() bool {
-	return x.Lease < unordered && issued(x.Lease) > now()-offerLife.Milliseconds()
+func (x Lease) IsRecent() bool { return x.IsWithin(offerLife) }
+
+// IsWithin reports whether a lease has been issued within some time, by the clock of the node that has issued it.
+func (x Lease) IsWithin(d time.Duration) bool {
+	return x.Lease < unordered && issued(x.Lease) > now()-d.Milliseconds()
 }
 
 // misses reports whether a lease is later than all that the database has issued for a save. One that is older than a

@@ -86,9 +86,8 @@ type Holding struct {
 
 // Since reports whether a lease has been issued or offered within some time.
 func (h *Holding) Since(d time.Duration) bool {
-	from := now() - d.Milliseconds()
-	recent := func(x Lease) bool { return x.Lease < unordered && issued(x.Lease) > from }
-	return h.offered > from || slices.ContainsFunc(h.Leases, recent)
+	recent := func(x Lease) bool { return x.IsWithin(d) }
+	return h.offered > now()-d.Milliseconds() || slices.ContainsFunc(h.Leases, recent)
 }
 
 // ErrOvertaken means that a match has got a lease that Entrant.Seen lacks.
@@ -266,6 +265,8 @@ type Entrant struct {
 	// Seen, unless nil, has the leases that the caller has revoked. The entry fails with ErrOvertaken if there is
 	// another by now.
 	Seen *Holding
+
+	Term uint32 // for Hold: the Match.Term with which the world writes its row, or 0 if it writes none
 
 	// The entry includes a Return, with these fields of its Visit.
 	Round uint32

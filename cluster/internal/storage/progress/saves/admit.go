@@ -146,6 +146,9 @@ func (s *Service) enter(ctx context.Context, load func(context.Context) error) e
 	if err == nil || err == errSaveInUse || err == errLeftPaused || err == errSaveSize || errors.Is(err, errBound) {
 		return err
 	}
+	if errors.Is(err, store.ErrFenced) { // the next attempt may find the world's owner
+		return netcode.ErrBusy
+	}
 	if reason := lockout.Of(err); reason == lockout.Unloadable || reason == lockout.WorldFailed {
 		return errSaveHeld
 	}
@@ -276,7 +279,7 @@ func (s *Service) loadSave(ctx context.Context, m *netcode.Match, who *journal.J
 	return err
 }
 
-// takeLease fails with a store.HeldError while a world holds the save, and with store.ErrOvertaken and
+// takeLease fails with a store.HeldError while a world holds the save, and with store.ErrOvertaken, store.ErrFenced and
 // store.ErrDeleted.
 func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join, how entry,
 	seen *store.Holding) error {
@@ -289,12 +292,16 @@ func (s *Service) takeLease(ctx context.Context, i *loop.Info, who *journal.Join
 	x.Transferred = x.Transferred || how.unasked || how.overdue
 	if names.IsWorld(i.ID) {
 		take = s.db.Store.Hold
+		if m == nil || m.Revives() { // a world in a data folder has no row
+			x.Term = i.Epoch
+		}
 	}
 	var refused error
 	err := s.db.Write(ctx, func(ctx context.Context) error {
 		save, lease, err := take(ctx, x)
 		_, held := errors.AsType[store.HeldError](err)
-		if held || errors.Is(err, store.ErrDeleted) || errors.Is(err, store.ErrOvertaken) {
+		if held || errors.Is(err, store.ErrDeleted) || errors.Is(err, store.ErrOvertaken) ||
+			errors.Is(err, store.ErrFenced) {
 			refused, err = err, nil
 		}
 		who.Save, who.Lease = s.marked(i, save), uint64(lease)

@@ -37,6 +37,7 @@ type Directory struct {
 	order      []string  // ids of owners with records, sorted: the digest's order
 	lastChange time.Time // when a node died or came back, or there was a majority again, for the last time
 	majority   bool      // as told by the latest Dead
+	keeping    bool      // see KeepTombstones
 	stats      Stats
 }
 

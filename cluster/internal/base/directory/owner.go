@@ -77,13 +77,21 @@ func (d *Directory) Dead(now time.Time, id string, majority bool) {
 	o.state, o.since, d.lastChange = dead, d.now, d.now
 }
 
+// KeepTombstones says whether Expire leaves old tombstones alone. A node that is cut off needs them to tell the matches
+// that have ended on its side from those that have begun on the other.
+func (d *Directory) KeepTombstones(on bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.keeping = on
+}
+
 // Expire does what time does and is called about once a second. Records of dead owners become Lost (with majority) and are
 // returned, to be spread; without majority they are dropped after DropAfter. Old tombstones and owners are forgotten.
 func (d *Directory) Expire(now time.Time) (lost []Record) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.tick(now)
-	for len(d.tombstones) > 0 && !d.tombstones[0].expiry().After(d.now) {
+	for !d.keeping && len(d.tombstones) > 0 && !d.tombstones[0].expiry().After(d.now) {
 		if e := heap.Pop(&d.tombstones).(*entry); d.matches[e.rec.Match] == e {
 			d.remove(e)
 		}

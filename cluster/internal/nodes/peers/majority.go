@@ -120,6 +120,25 @@ func (p *Peers) Isolated() bool {
 	return p.majority.small(living(p.view))
 }
 
+// CutOffSince reports whether this node is Isolated from nodes that may still run, and since when. Membership notices
+// that some seconds after the contact is lost. It reports false after MajorityMemory.
+func (p *Peers) CutOffSince() (since time.Time, cutOff bool) {
+	if !p.Joined() {
+		return p.began, time.Since(p.began) < MajorityMemory
+	}
+	if !p.Isolated() || !p.AnyMayRun(p.Missing()) {
+		return time.Time{}, false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.majority.at, time.Since(p.majority.at) < MajorityMemory
+}
+
+// AnyMayRun reports whether any of some nodes is not known to have exited.
+func (p *Peers) AnyMayRun(nodes []string) bool {
+	return slices.ContainsFunc(nodes, func(id string) bool { return p.Status(id) != Exited })
+}
+
 // halved says that this node has not found the cluster yet, or that half of the nodes that were there a minute ago are dead.
 func (p *Peers) halved() bool {
 	if !p.Joined() {

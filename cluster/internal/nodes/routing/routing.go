@@ -204,6 +204,8 @@ func (r *Router) Maintain() {
 		}
 	}
 	r.settleNamed()
+	_, cutOff := r.peers.CutOffSince()
+	r.dir.KeepTombstones(cutOff)
 	r.publish(r.dir.Expire(time.Now())...)
 	r.pull()
 }

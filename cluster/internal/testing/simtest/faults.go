@@ -128,6 +128,22 @@ func (w *World) Split(reject bool) (mend func()) {
 	return w.Net.Heal
 }
 
+// CutFromPeers cuts a node off from all others that run. It still reaches the database, and players still reach it.
+func (w *World) CutFromPeers(n *Node) (mend func()) {
+	others := slices.DeleteFunc(w.Alive(), func(x *Node) bool { return x == n })
+	cut := func(on bool) {
+		for _, x := range others {
+			w.Net.Cut(n.Machine, x.Machine, on)
+			w.Net.Cut(x.Machine, n.Machine, on)
+		}
+	}
+	cut(true)
+	return func() { cut(false) }
+}
+
+// LostPeers is CutFromPeers for a random node.
+var LostPeers = Fault{"cut from peers", each(1, 0, (*World).CutFromPeers)}
+
 // OneFaultAtATime breaks one thing at a time and waits until all is well again: no match may be lost.
 func (w *World) OneFaultAtATime(faults int) (names []string) {
 	for len(names) < faults {

@@ -24,6 +24,7 @@ type Incident int
 const (
 	overloaded   Incident = iota // no free connection
 	EntryRefused                 // a player has to try again
+	SaveRejected                 // a seat has lost its save for good
 	rewound                      // the database has lost commits
 	GrantFailed                  // a grant is refused or late
 	NoSender                     // a refused grant has no sender, and so no refund

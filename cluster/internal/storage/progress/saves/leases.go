@@ -6,7 +6,9 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
@@ -180,7 +182,7 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (flushRespons
 	nodes := slices.DeleteFunc(append(p.Others(), p.ID()), func(node string) bool {
 		return in.nodes != nil && node != before.Owner && !slices.Contains(in.nodes, node)
 	})
-	answers, _ := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (flushResponse, error) {
+	answers, silent := peers.AskEach(ctx, p, nodes, func(ctx context.Context, node string) (flushResponse, error) {
 		return peers.Call(ctx, p, node, flushMethod, in)
 	})
 	rec, known := s.router.Record(in.Match)
@@ -196,7 +198,30 @@ func (s *Service) flushNodes(ctx context.Context, in flushRequest) (flushRespons
 	if !reached {
 		return flushResponse{Presence: online}, peers.NoAnswer(rec.Owner)
 	}
+	if !known && found.Presence == absent && s.mayBeOutOfReach(in.Lease, silent) {
+		return flushResponse{Presence: online}, errOutOfReach
+	}
 	return found, nil
+}
+
+var errOutOfReach = peers.Unavailable("the save may be in use on a node that is not responding")
+
+// mayBeOutOfReach reports whether the match of a lease, of which this node has no record, may have begun where this
+// node cannot see it. silent are the nodes that have not answered just now. An older lease does not count, or the
+// survivor of a crash would keep everybody out who has ever played.
+func (s *Service) mayBeOutOfReach(x store.Lease, silent []string) bool {
+	var lostFor time.Duration
+	if since, cutOff := s.cfg.Peers.CutOffSince(); cutOff {
+		lostFor = time.Since(since)
+	} else if !s.cfg.Peers.AnyMayRun(silent) {
+		return false
+	}
+	// The contact was lost some time before that was noticed. A lease of that time may be the last of a node that has
+	// crashed, so it is respected only for as long as the records of that node are.
+	if lostFor < directory.DropAfter {
+		lostFor += directory.DropAfter
+	}
+	return x.IsWithin(lostFor)
 }
 
 func (s *Service) handleFlush(ctx context.Context, _ string, in flushRequest) (flushResponse, error) {
@@ -252,8 +277,11 @@ func (s *Service) applyFrom(ctx context.Context, i *loop.Info, w write) error {
 		s.count(w.Save, r.Outcome)
 		return nil
 	}
-	reclaim, _ := s.mayReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player)) // or else the save is deferred
-	_, err = s.saveOrReject(ctx, database.Timeout, w, reclaim)
+	reclaim, doubt := s.mayReclaim(ctx, w.Save, s.presenceIn(i, w.Save.Player)) // or else the save is deferred
+	leased, err := s.saveOrReject(ctx, database.Timeout, w, reclaim)
+	if err == nil && !leased && errors.Is(doubt, errOutOfReach) {
+		s.unseat(w.Save) // as the later entry would have; its first write discards all that this seat defers
+	}
 	return err
 }
 

@@ -2,9 +2,11 @@ package saves
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 )
 
@@ -76,21 +78,34 @@ func (s *Service) saveOrReject(ctx context.Context, timeout time.Duration, w wri
 		return r.Leased, err
 	}
 	x := w.Save
-	if (x.Held || r.Forfeited) && r.Outcome != store.SaveDeleted && s.unseat(x) {
+	final := x.Held || r.Forfeited || r.Outcome == store.SaveTaken
+	if final && r.Outcome != store.SaveDeleted && s.unseat(x) {
 		r.Outcome = store.SaveTaken
+		s.db.Note(database.SaveRejected, "a player has lost progress, and cannot go on with it",
+			fmt.Errorf("their save was taken while they had a seat in match %s", x.Match))
 	}
 	s.count(x, r.Outcome)
 	return false, nil
 }
 
 // unseat removes a player from a match in which they still have a seat with a lease that has ended, since nothing that
-// they do there could be saved. It reports whether there is such a seat.
+// they do there could be saved. A seat that can yield does that instead. It reports whether there is such a seat.
 func (s *Service) unseat(x *store.Save) bool {
-	m := s.host.Get(x.Match)
-	if m == nil || !slices.Contains(m.Info().Leases, uint64(x.Lease)) {
+	m, lease := s.host.Get(x.Match), uint64(x.Lease)
+	if m == nil {
 		return false
 	}
-	_, _ = m.Revoke(uint64(x.Lease), true) // or else the next save does
+	i := m.Info()
+	k := slices.Index(i.Leases, lease)
+	if k < 0 || !holds(i, lease) {
+		return false
+	}
+	// After an error, the next save does this. Revoke would let a purchase end first, whose item must not go into
+	// this copy of the save.
+	if m.Awaits(i.Present[k : k+1]) {
+		_ = m.Yield(lease)
+	}
+	_, _ = m.Revoke(lease, true)
 	return true
 }
 

@@ -60,7 +60,7 @@ func TestSimGoldThroughFaults(t *testing.T) {
 	simtest.Seeds(t, 3, func(sim *simtest.World) {
 		w := sim.OpenRealm(false, true)
 		w.Grow(3 + w.Rand.IntN(2))
-		w.Plans = w.DatabaseFaults()
+		w.Plans = append(w.DatabaseFaults(), simtest.LostPeers)
 		severe := slices.Concat(simtest.SevereFaults, w.Plans, w.Plans, []simtest.Fault{
 			{Name: "lose all", Do: func(*simtest.World) func() { return w.LoseAll() }},
 			{Name: "lose all", Do: func(*simtest.World) func() { return w.LoseAll() }},
@@ -82,6 +82,25 @@ func TestSimGoldThroughFaults(t *testing.T) {
 				}
 			}
 		}), names)
+	})
+}
+
+// A node without its peers keeps its copies of worlds, and players keep coming to it.
+func TestSimGoldWhileNodesLoseTheirPeers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
+	simtest.Seeds(t, 2, func(sim *simtest.World) {
+		w := sim.OpenRealm(false, true)
+		w.Grow(2 + w.Rand.IntN(3))
+		w.CheckGold(w.MoveGold(func() {
+			for range 3 {
+				mend := simtest.LostPeers.Do(sim)
+				w.Endure(time.Duration(w.Rand.Int64N(int64(50 * time.Second))))
+				mend()
+				w.Endure(w.UpTo(15 * time.Second))
+			}
+		}), nil)
 	})
 }
 

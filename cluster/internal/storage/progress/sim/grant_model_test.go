@@ -250,6 +250,7 @@ func TestSimEveryGrantTakesEffectOnce(t *testing.T) {
 				func() { w.deploy(2); w.deploy(3) },
 				func() { w.signIn(players[0]); w.signIn(players[1]) },
 				func() { during(w.LoseAll(), 2*time.Second); w.Endure(35 * time.Second) },
+				func() { during(simtest.LostPeers.Do(sim), 40*time.Second); w.Endure(10 * time.Second) },
 				func() { w.rewind(); w.Endure(8 * time.Second) },
 			}
 			for _, f := range w.DatabaseFaults() {

@@ -213,6 +213,31 @@ func TestSimReadingTheTrailInAnOutageDisplacesNoChange(t *testing.T) {
 	})
 }
 
+func TestSimABackendDisplacesNoChangeOfAPerson(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long simulation: make test-sim")
+	}
+	simtest.Run(t, 1, func(sim *simtest.World) {
+		w, m := open(sim, journal.Latest())
+		n := w.other(m)
+		w.SetDatabase(func() { w.Outage = true })
+		time.Sleep(20 * time.Second)
+		for range 2200 { // each is written before and after its operation
+			if got := n.Call(context.Background(), "DELETE", "/v1/players/u2/ban", "", ""); got.Code != 503 {
+				w.T.Fatalf("the backend gets %d %s", got.Code, got.Body)
+			}
+			time.Sleep(25 * time.Millisecond)
+		}
+		if !w.Log.Has("too many wait for the store") {
+			w.Fail("the backend has not filled its queue")
+		}
+		w.as("admin", n, 202, "POST /v1/matches/"+m.ID+"/pause", `{"paused":true}`)
+		w.SetDatabase(func() { w.Outage = false })
+		time.Sleep(time.Minute)
+		w.want("&who=admin", `admin pauseMatch 202 why {"paused":true}`)
+	})
+}
+
 func TestSimRolesNeedNoConfirmedUpgrade(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		w, m := open(sim, journal.Previous)

@@ -19,7 +19,7 @@ import (
 
 const (
 	patience    = 500 * time.Millisecond // of an operation, a list or a stop that waits for the queue
-	maxQueued   = 4096                   // writes; later ones are dropped
+	maxQueued   = 4096                   // writes of people, and as many of backends; later ones are dropped
 	maxAttempts = 5                      // at a write while the store is available
 )
 
@@ -40,6 +40,8 @@ type Trail struct {
 	log     *slog.Logger
 	queue   chan write
 
+	ofPeople, ofOthers atomic.Int32 // writes in the queue
+
 	stored, failed, dropped atomic.Uint64
 	lastDrop                atomic.Int64 // Unix time
 }
@@ -52,7 +54,7 @@ type write struct {
 
 // New returns a Trail, which writes once Run is called.
 func New(db *database.DB, players *identity.Registry, log *slog.Logger) *Trail {
-	return &Trail{db: db, players: players, log: log, queue: make(chan write, maxQueued)}
+	return &Trail{db: db, players: players, log: log, queue: make(chan write, 2*maxQueued)}
 }
 
 // Record is admin.Config.Record. Before an operation it waits briefly for the store, so that a crash leaves no change
@@ -62,19 +64,37 @@ func (t *Trail) Record(c admin.Change) {
 		return
 	}
 	w := write{&c, make(chan struct{})}
-	select {
-	case t.queue <- w:
-		if c.Status == 0 {
-			t.await(context.Background(), w)
-		}
-	default:
+	if !t.enqueue(w) {
 		t.drop(&c, "too many wait for the store")
+	} else if c.Status == 0 {
+		t.await(context.Background(), w)
 	}
 }
 
+// enqueue reports whether there was room for a write.
+func (t *Trail) enqueue(w write) bool {
+	count := t.countOf(w)
+	if count.Add(1) > maxQueued {
+		count.Add(-1)
+		return false
+	}
+	t.queue <- w
+	return true
+}
+
+// countOf returns the count that bounds a write. People have their own, since a backend can fill one in seconds.
+func (t *Trail) countOf(w write) *atomic.Int32 {
+	if w.change != nil && isPersonal(w.change) {
+		return &t.ofPeople
+	}
+	return &t.ofOthers
+}
+
+func isPersonal(c *admin.Change) bool { return c.Who != "" || c.Console }
+
 // isRoutine reports whether a change is a backend's daily work, which is only logged.
 func isRoutine(c *admin.Change) bool {
-	return c.Who == "" && !c.Console && c.Reason == "" && !slices.Contains(sanctions, c.Operation)
+	return !isPersonal(c) && c.Reason == "" && !slices.Contains(sanctions, c.Operation)
 }
 
 // Flush waits briefly for the changes that have been recorded. t may be nil.
@@ -82,11 +102,8 @@ func (t *Trail) Flush(ctx context.Context) {
 	if t == nil || t.db.Down() { // marks would fill the queue
 		return
 	}
-	mark := write{done: make(chan struct{})}
-	select {
-	case t.queue <- mark:
+	if mark := (write{done: make(chan struct{})}); t.enqueue(mark) {
 		t.await(ctx, mark)
-	default:
 	}
 }
 
@@ -110,6 +127,7 @@ func (t *Trail) Run(ctx context.Context) {
 				return
 			}
 		case w := <-t.queue:
+			t.countOf(w).Add(-1)
 			if w.change != nil {
 				t.write(ctx, w.change)
 			}

@@ -46,7 +46,7 @@ build:
 	@GOGC=$${GOGC:-1500} GOMEMLIMIT=$${GOMEMLIMIT:-1GiB} go build -tags "$(TAGS)" \
 		-ldflags "-X main.built=$(VERSION) -X 'main.checkout=$(CURDIR)'" -o bin/overtime ./cmd/overtime
 
-# The prediction modules are compiled in the background.
+# The prediction modules are compiled in the background. The server keeps its matches and guests in the folder data.
 ## Build and serve the example games on http://127.0.0.1:8080, with BOTS (6) bots playing
 run: TAGS = nostore
 run: build
@@ -60,7 +60,7 @@ ranked: rules
 # Serve one match with 1,000 seats, in which BOTS (900) bots play
 thousand: BOTS = 900
 thousand: build
-	bin/overtime serve --seats 1000 --bots $(BOTS)
+	bin/overtime serve --seats 1000 --bots $(BOTS) --durable=false
 
 ## Show a failover between three nodes (FAULT=kill, stop or cut), or a durable restart (FAULT=restart)
 demo: build
@@ -314,6 +314,7 @@ sim:
 
 # SIEGES (6) clusters run at once. As root with nftables, faults include network partitions.
 # CELLS="kill owner;" selects one kind of fault. CELLS="gold;" selects worlds and saves with PostgreSQL.
+# CELLS="power;" selects power cuts of a single node's ext4, which need root and a loop device.
 # Inject every fault into real clusters RUNS (50) times, then random ones for MINUTES (10)
 soak:
 	TEST_REAL_CPU=1 SOAK_RUNS=$(RUNS) SOAK_MINUTES=$(MINUTES) SOAK_CELLS="$(CELLS)" .ci/postgres \

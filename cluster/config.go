@@ -116,8 +116,8 @@ type Config struct {
 	Bots int
 
 	// Data is the data folder, for the node's signing key, match results and other persistent data. Only one process
-	// can use it at a time. If it is empty, none of these are stored. Package server then uses ./data on a single node
-	// whose games need it; Start and Run choose no folder.
+	// can use it at a time. If it is empty, none of these are stored. Package server then uses ./data on a single
+	// node; Start and Run choose no folder.
 	Data string
 
 	// Durable saves running matches in Data, which it requires, so that they survive a restart and can sleep. See

@@ -175,11 +175,11 @@ func (c *Config) readFeatures() (features []feature, unread []string) {
 	return c.features(queues, nil), unread
 }
 
-// wantsData is inside.WantsData.
-func (c Config) wantsData() string {
+// lacksData is inside.LacksData.
+func (c Config) lacksData() (lacks bool, feature string) {
 	c.clean()
 	if c.Data != "" || c.Gossip != "" || c.storeIsOff() {
-		return ""
+		return false, ""
 	}
 	for _, path := range []*string{&c.Queues, &c.Players} {
 		if info, err := os.Stat(*path); err == nil && !info.Mode().IsRegular() {
@@ -190,10 +190,10 @@ func (c Config) wantsData() string {
 	for _, f := range features {
 		// A store is of no use to guests if each start has a new signing key.
 		if f.data || c.Store == "" || c.SecretFile == "" {
-			return f.name
+			return true, f.name
 		}
 	}
-	return ""
+	return true, ""
 }
 
 // predictStart is inside.PredictStart.

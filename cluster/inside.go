@@ -4,7 +4,7 @@ import "github.com/overtime-server/overtime/cluster/internal/tools/inside"
 
 func init() {
 	inside.EnvironmentOf = func(config any) *inside.Environment { return &config.(*Config).env }
-	inside.WantsData = func(config any) string { return config.(*Config).wantsData() }
+	inside.LacksData = func(config any) (bool, string) { return config.(*Config).lacksData() }
 	inside.PredictStart = func(config any) ([]string, error) { return config.(*Config).predictStart() }
 	inside.SettingsOf = func(config any) inside.Settings { return config.(*Config).settings() }
 	inside.PartsOf = func(node any) (inside.Parts, any) {

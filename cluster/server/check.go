@@ -76,7 +76,7 @@ func checkMatches(c *Call) error {
 
 // predictStart is inside.PredictStart for a node that the serve command starts.
 func predictStart(cfg cluster.Config) (notes []string, err error) {
-	if inside.WantsData(&cfg) != "" {
+	if _, feature := inside.LacksData(&cfg); feature != "" {
 		cfg.Data = defaultData
 	}
 	if notes, err = inside.PredictStart(&cfg); err != nil {

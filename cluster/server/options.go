@@ -71,7 +71,7 @@ func (o *options) listenerFlags(f *flag.FlagSet) {
 
 func (o *options) tlsFlags(f *flag.FlagSet) {
 	f.Var(listOf(&o.Domains), "domain", "comma-separated DNS `NAMES` to obtain and renew a certificate for, "+
-		"accepting the CA's terms; requires --data and changes the default of --listen to :443")
+		"accepting the CA's terms; requires a data folder and changes the default of --listen to :443")
 	f.StringVar(&o.ACMEURL, "acme-url", o.ACMEURL, "`URL` of the ACME directory for --domain; by default Let's Encrypt")
 	f.StringVar(&o.ACMEEmail, "acme-email", o.ACMEEmail, "contact `ADDRESS` given to the CA for --domain; optional")
 	f.StringVar(&o.TLSCert, "tls-cert", o.TLSCert, "PEM `FILE` with the certificate chain for --listen")
@@ -175,7 +175,7 @@ func (o *options) limitFlags(f *flag.FlagSet) {
 func (o *options) storageFlags(f *flag.FlagSet) {
 	f.StringVar(&o.Data, "data", o.Data,
 		"`DIR` for the signing key, running matches, results and players' progress; "+
-			"by default ./data on a single node whose games need it, and else none")
+			"by default ./data on a single node, and none in a cluster")
 	f.IntVar(&o.ConfirmFormat, "confirm-format", o.ConfirmFormat,
 		"after an upgrade, use match format `N` and its SQL schema, "+
 			"which rules out going back to releases without them")
@@ -199,7 +199,7 @@ func (o *options) storageFlags(f *flag.FlagSet) {
 		"delete the oldest replays in --data above this total `SIZE`; by default 10GB")
 	f.Var((*daysValue)(&o.ReplayMaxAge), "replay-max-age", "delete replays older than this `TIME`; by default 7d")
 	f.StringVar(&o.Webhook.URL, "webhook", o.Webhook.URL,
-		"`URL` that match results are posted to; requires --data and --webhook-secret-file")
+		"`URL` that match results are posted to; requires a data folder and --webhook-secret-file")
 	f.StringVar(&o.Webhook.SecretFile, "webhook-secret-file", o.Webhook.SecretFile,
 		"`FILE` with the secret that signs webhook requests, at least 16 bytes")
 	f.BoolVar(&o.Webhook.Events, "webhook-events", o.Webhook.Events,

@@ -20,8 +20,9 @@ import (
 )
 
 // Main runs the command named by the process's arguments, serve by default, and then exits the process. cfg supplies
-// the games, the web client and the default of every flag but --durable, which is on with --data. If the environment
-// variable PORT is set, as it is on most hosting platforms, --listen defaults to that port on all interfaces.
+// the games, the web client and the default of every flag but --durable, which is on wherever there is a data folder. A
+// single node uses ./data if it is given none. If the environment variable PORT is set, as it is on most hosting
+// platforms, --listen defaults to that port on all interfaces.
 func Main(cfg cluster.Config) { (&Program{Config: cfg}).Main() }
 
 // Program is a server program with additional commands or flags.

@@ -30,10 +30,12 @@ func serve(c *Call) error {
 			return err
 		}
 	}
-	if feature := o.chooseData(&cfg); feature != "" {
-		cfg.Log.Info("using the data folder ./"+defaultData+": --data chooses another, --store off none", "for", feature)
+	tools := inside.Development
+	developed := tools != nil && tools.Ordered
+	if err := o.chooseData(&cfg, developed); err != nil {
+		return err
 	}
-	if tools := inside.Development; tools != nil && tools.Ordered {
+	if developed {
 		tools.LevelChosen = c.given("log-level")
 		return cluster.Run(c.Context, cfg) // which takes its orders from overtime dev
 	}
@@ -55,17 +57,6 @@ func serve(c *Call) error {
 		return Failure(err)
 	}
 	return nil
-}
-
-// defaultData is the data folder of a single node that needs one, in the working directory.
-const defaultData = "data"
-
-// chooseData gives a node defaultData if a feature needs it, and then returns that feature.
-func (o *options) chooseData(cfg *cluster.Config) (feature string) {
-	if feature = inside.WantsData(cfg); feature != "" {
-		cfg.Data, cfg.Durable = defaultData, cfg.Durable || o.Durable
-	}
-	return feature
 }
 
 // parseServe parses the arguments of serve. A tool serves the built game that it is given, or that it finds.

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/base/disk"
 	"github.com/overtime-server/overtime/cluster/internal/testing/logtest"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/cluster/internal/tools/rowtypes"
@@ -24,6 +25,7 @@ import (
 
 // Without a command, a game's program serves. Its own flags keep their values, and its own commands are not run.
 func TestServeWithOwnFlags(t *testing.T) {
+	t.Chdir(t.TempDir())
 	signals := make(chan os.Signal, 1)
 	var database, atSetup, atStart string
 	p := Program{
@@ -51,37 +53,84 @@ func TestServeWithOwnFlags(t *testing.T) {
 func TestServeChoosesADataFolder(t *testing.T) {
 	saving := tag.Game()
 	saving.Saves = true
+	world := tag.Game()
+	world.Worlds, world.Named = true, func(string) ([]byte, error) { return nil, nil }
 	for _, c := range []struct {
 		def         game.Def
 		flags, want string
 	}{
-		{tag.Game(), "", ""},
+		{tag.Game(), "", "data"},
+		{tag.Game(), "--durable", "data"},
+		{tag.Game(), "--durable=false", ""},
+		{tag.Game(), "--store off", ""},
+		{tag.Game(), "--gossip 127.0.0.1:0 --link 127.0.0.1:0 --secret-file secret", ""},
+		{world, "", "data"},
 		{tag.Game(), "--queues rated.json", "data"},
 		{saving, "", "data"},
 		{saving, "--durable=false", "data"},
 		{saving, "--data other", "other"},
 		{saving, "--store off", ""},
 		{saving, "--store a.db", "data"},
-		{saving, "--store a.db --secret-file secret", ""},
+		{saving, "--store a.db --secret-file secret", "data"},
+		{saving, "--store a.db --secret-file secret --durable=false", ""},
 	} {
 		t.Chdir(t.TempDir())
 		if err := errors.Join(os.WriteFile("secret", []byte(token.GenerateKey().Line()), 0o600),
 			os.WriteFile("rated.json", []byte(`{"queues": {"duel": {"rating": "round"}}}`), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		signals := make(chan os.Signal, 1)
-		var got cluster.Config
-		p := Program{Config: cluster.Config{Games: []game.Def{c.def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
-			OnStart: func(n *cluster.Node) {
-				_, cfg := inside.PartsOf(n)
-				got = *cfg.(*cluster.Config)
-				signals <- syscall.SIGTERM
-			}}}
-		var log logtest.Buffer
-		code := p.Run(Process{Stderr: &log, Signals: signals}, strings.Fields(c.flags))
-		if code != exitOK || got.Data != c.want || got.Durable != (c.want != "" && c.flags != "--durable=false") {
-			t.Errorf("%q: exit code %d, folder %q, durable %t:\n%s", c.flags, code, got.Data, got.Durable, &log)
+		code, got, log := serveOnce(c.def, c.flags)
+		if code != exitOK || got.Data != c.want || got.Durable != (c.want != "" && !strings.HasSuffix(c.flags, "=false")) {
+			t.Errorf("%q: exit code %d, folder %q, durable %t:\n%s", c.flags, code, got.Data, got.Durable, log)
 		}
+		if _, err := os.Stat("data"); (err == nil) != (c.want == "data") {
+			t.Errorf("%q: the folder data: %v", c.flags, err)
+		}
+	}
+}
+
+// serveOnce starts and stops a node, and returns the configuration that it had.
+func serveOnce(def game.Def, flags string) (code int, got cluster.Config, log string) {
+	signals := make(chan os.Signal, 1)
+	p := Program{Config: cluster.Config{Games: []game.Def{def}, Listen: "127.0.0.1:0", Admin: "127.0.0.1:0",
+		OnStart: func(n *cluster.Node) {
+			_, cfg := inside.PartsOf(n)
+			got = *cfg.(*cluster.Config)
+			signals <- syscall.SIGTERM
+		}}}
+	var stderr logtest.Buffer
+	code = p.Run(Process{Stderr: &stderr, Signals: signals}, strings.Fields(flags))
+	return code, got, stderr.String()
+}
+
+func TestServeBesideAnotherNode(t *testing.T) {
+	t.Chdir(t.TempDir())
+	unlock, err := disk.Lock("data", "lock")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unlock()
+	code, _, log := serveOnce(tag.Game(), "")
+	if code != exitUsage || !strings.Contains(log, "in use by another node") || !strings.Contains(log, "--data DIR") {
+		t.Errorf("exit code %d:\n%s", code, log)
+	}
+}
+
+// A file takes the folder's name, because root may write to a read-only directory.
+func TestServeWhereNoDataFolderCanBeMade(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("data", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	def := tag.Game()
+	code, got, log := serveOnce(def, "")
+	if code != exitOK || got.Data != "" || !strings.Contains(log, `level=WARN msg="cannot use the data folder`) {
+		t.Errorf("exit code %d, folder %q:\n%s", code, got.Data, log)
+	}
+	def.Saves = true
+	code, _, log = serveOnce(def, "")
+	if code != exitUsage || !strings.Contains(log, "Def.Saves of game tag") || !strings.Contains(log, "--data DIR") {
+		t.Errorf("with saves: exit code %d:\n%s", code, log)
 	}
 }
 

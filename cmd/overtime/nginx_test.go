@@ -80,7 +80,7 @@ func behindNginx(t *testing.T, underPath bool, flags ...string) nginxSite {
 		public = "wss://" + front + printed(t, page, "`--public-url wss://play.example.com", "`")
 	}
 	flags = append([]string{"serve", "--listen", back, "--admin", loopback, "--public-url", public}, flags...)
-	p := start(nil, flags...)
+	p := start([]string{"OVERTIME_DATA=" + t.TempDir()}, flags...)
 	t.Cleanup(func() {
 		p.signals <- syscall.SIGTERM
 		p.wait(t)

@@ -32,7 +32,8 @@ function overtime(...args: string[]): ChildProcess {
 }
 
 async function serve(): Promise<void> {
-  const server = overtime('serve', '.', '--listen', direct, '--admin', admin, '--bots', '0', '--log-level', 'error');
+  const flags = ['--listen', direct, '--admin', admin, '--bots', '0', '--log-level', 'error', '--durable=false'];
+  const server = overtime('serve', '.', ...flags);
   server.stderr!.pipe(process.stderr);
   while (!(await fetch(`http://${direct}/readyz`).then((r) => r.ok, () => false))) {
     if (server.exitCode !== null) throw new Error('the server has ended');

@@ -29,7 +29,7 @@ async function measure(fps: number, roles: string[]): Promise<void> {
   const [inside, outside] = [await freePort(), await freePort()];
   const network = Object.assign(new Network(), { delayMs: 50 });
   await network.link(outside, inside);
-  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--data', '', '--bots', '9'];
+  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--data', '', '--durable=false', '--bots', '9'];
   const server = follow([path.join(game, 'server'), ...flags], () => {});
   let player: Shooter | undefined;
   try {

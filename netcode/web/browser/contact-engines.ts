@@ -99,7 +99,7 @@ try {
   const commands = Object.entries(JSON.parse(readFileSync(built, 'utf8')) as Record<string, string[]>);
   const [inside, outside, network] = [await freePort(), await freePort(), new Network()];
   const url = `http://127.0.0.1:${outside}`;
-  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', '2'];
+  const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', '2', '--durable=false'];
   const server = spawn(path.join(game, 'mygame'), flags, { cwd: dir, stdio: 'ignore' });
   cleanUps.push(() => server.kill('SIGKILL'), () => network.close());
   await network.link(outside, inside);

@@ -62,7 +62,7 @@ try {
   const columns = await Promise.all(variants.map(async ({ name, bots }, i) => {
     const [inside, outside, network] = [await freePort(), await freePort(), new Network()];
     const url = `http://127.0.0.1:${outside}`;
-    const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', `${bots}`];
+    const flags = ['--listen', `127.0.0.1:${inside}`, '--admin', '127.0.0.1:0', '--bots', `${bots}`, '--durable=false'];
     const server = spawn(binaries[i]!, flags, { cwd: dir, stdio: 'ignore' });
     cleanUps.push(() => server.kill('SIGKILL'), () => network.close());
     await network.link(outside, inside);

@@ -38,7 +38,8 @@ async function underAPath(game: string, flags: string[], steps: (internet: Inter
   const internet = new Internet();
   internet.hosts.set('example.com', { port: () => port, prefix: '/game' });
   const addresses = ['--listen', `127.0.0.1:${port}`, '--admin', '127.0.0.1:0', '--public-url', UNDER_A_PATH];
-  const server = spawn(path.join(game, 'mygame'), [...addresses, ...flags], { cwd: game, stdio: 'ignore' });
+  const args = [...addresses, '--durable=false', ...flags]; // or the game's next server would continue these matches
+  const server = spawn(path.join(game, 'mygame'), args, { cwd: game, stdio: 'ignore' });
   try {
     await until('the server', () => fetch(`http://127.0.0.1:${port}/readyz`).then((r) => r.ok, () => false));
     await steps(internet);

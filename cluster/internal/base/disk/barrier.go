@@ -37,7 +37,7 @@ func NewBarrier(dir string) *Barrier {
 	return b
 }
 
-// tryLock fails with errTaken if another has the lock.
+// tryLock fails with ErrTaken if another has the lock.
 func tryLock(path string) (unlock func(), err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -61,7 +61,7 @@ func (b *Barrier) Closed() bool {
 	if err == nil {
 		unlock()
 	}
-	if !errors.Is(err, errTaken) {
+	if !errors.Is(err, ErrTaken) {
 		b.since, b.seen = time.Time{}, time.Time{}
 		return false
 	}
@@ -82,7 +82,7 @@ func CloseBarrier(ctx context.Context, dir string) (open func(), err error) {
 	err = pollWhile(ctx, func() bool {
 		var err error
 		open, err = tryLock(filepath.Join(dir, barrierFile))
-		return errors.Is(err, errTaken)
+		return errors.Is(err, ErrTaken)
 	})
 	if open == nil {
 		return func() {}, err

@@ -18,12 +18,12 @@ import (
 	"syscall"
 )
 
-// errTaken is what the lock of a system says when somebody else has it.
-var errTaken = errors.New("in use")
+// ErrTaken says that another process has a lock.
+var ErrTaken = errors.New("in use")
 
 // Lock makes a folder if there is none, and keeps it for this process until the returned function is called, or the process ends. name is the
-// file in it that is locked, and stays. It fails where another process has it, and names that one. Where there are no locks, or no room for
-// the file, everybody gets it.
+// file in it that is locked, and stays. It fails with ErrTaken where another process has it, and names that one.
+// Where there are no locks, or no room for the file, everybody gets it.
 func Lock(dir, name string) (unlock func(), err error) {
 	if err := MakeFolder(dir); err != nil {
 		return nil, explainDenial(err)
@@ -35,11 +35,11 @@ func Lock(dir, name string) (unlock func(), err error) {
 	if err != nil {
 		return nil, explainDenial(err)
 	}
-	if err := lock(f); errors.Is(err, errTaken) {
+	if err := lock(f); errors.Is(err, ErrTaken) {
 		who, _ := io.ReadAll(io.LimitReader(f, 80)) // there may be nothing in it yet
 		_ = f.Close()
-		return nil, fmt.Errorf("%s is in use by another node%s: each node needs its own folder",
-			dir, process(string(who)))
+		return nil, fmt.Errorf("%s is %w by another node%s: each node needs its own folder",
+			dir, ErrTaken, process(string(who)))
 	}
 	if err := f.Truncate(0); err == nil { // what it says is for people: on a full disk it says nothing
 		_, _ = fmt.Fprintf(f, "process %d\n", os.Getpid())

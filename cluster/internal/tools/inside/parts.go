@@ -32,8 +32,9 @@ var (
 	EnvironmentOf func(config any) *Environment
 	// PartsOf returns the parts of a *cluster.Node, and its *cluster.Config with the defaults filled in.
 	PartsOf func(node any) (parts Parts, config any)
-	// WantsData names a feature for which the single node of a *cluster.Config lacks a data folder, or returns "".
-	WantsData func(config any) (feature string)
+	// LacksData reports whether a *cluster.Config is of a single node that has no data folder, and whose store is not
+	// off. It then also names a feature that needs the folder, if there is one.
+	LacksData func(config any) (lacks bool, feature string)
 	// PredictStart says why the node of a *cluster.Config could not store what its games and files declare, and so would
 	// not start. notes describe the features that would be off.
 	PredictStart func(config any) (notes []string, err error)

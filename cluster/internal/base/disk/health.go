@@ -11,6 +11,10 @@ import (
 // MaxDelay is how long play and requests wait for the disk.
 const MaxDelay = 250 * time.Millisecond
 
+// MaxUnsynced is how long a written entry of a Log may wait for its sync before the disk counts as too slow. A sync
+// begins within a second, and has another to finish.
+const MaxUnsynced = 2 * syncEvery
+
 // ErrSlow says that a write or a sync has taken too long.
 var ErrSlow = errors.New("the disk is too slow")
 

@@ -40,6 +40,13 @@ type Progress struct {
 	Written, Synced uint64
 	Failed          uint64 // the last one that was dropped
 	Err             error  // why nothing is written until the next Start or Resume
+
+	unsynced time.Time // no entry that waits for a sync was written before; zero if none waits
+}
+
+// Overdue reports whether a written entry has waited MaxUnsynced for its sync.
+func (p Progress) Overdue(now time.Time) bool {
+	return !p.unsynced.IsZero() && now.Sub(p.unsynced) >= MaxUnsynced
 }
 
 // Log is an append-only file for callers that must not wait for the disk. One goroutine writes and another one syncs,
@@ -229,6 +236,9 @@ func (l *Log) write(spare []byte) []byte {
 	} else if l.progress.Written = number; how != alreadyOpen && l.intact {
 		l.progress.Err = nil
 	}
+	if l.progress.unsynced.IsZero() && l.progress.Written > l.progress.Synced {
+		l.progress.unsynced = time.Now()
+	}
 	if l.urgent > l.progress.Synced {
 		notify(l.toSync)
 	}
@@ -289,6 +299,7 @@ func (l *Log) syncLoop() {
 func (l *Log) sync() bool {
 	l.fileMu.Lock()
 	defer l.fileMu.Unlock()
+	began := time.Now()
 	p := l.Progress()
 	if p.Synced == p.Written || p.Err != nil || l.file == nil {
 		return false
@@ -299,7 +310,10 @@ func (l *Log) sync() bool {
 	if err != nil {
 		l.failLocked(err)
 	} else {
-		l.progress.Synced = p.Written
+		l.progress.Synced, l.progress.unsynced = p.Written, time.Time{}
+		if l.progress.Written > p.Written {
+			l.progress.unsynced = began
+		}
 		l.wakeLocked()
 	}
 	return true

@@ -96,3 +96,36 @@ func TestLogOnStalledDisk(t *testing.T) {
 		}
 	})
 }
+
+// slowFile takes some time for each sync.
+type slowFile struct {
+	File
+	takes time.Duration
+}
+
+func (f slowFile) Sync() error {
+	time.Sleep(f.takes)
+	return nil
+}
+
+// A Log is overdue exactly if a power loss could take back MaxUnsynced, also between two slow syncs.
+func TestLogIsOverdueWhileSyncsAreSlow(t *testing.T) {
+	for takes, slow := range map[time.Duration]bool{0: false, 900 * time.Millisecond: false, 3 * time.Second: true} {
+		synctest.Test(t, func(t *testing.T) {
+			l := NewLog(LogConfig{Path: filepath.Join(t.TempDir(), "log"), Create: func(p string) (File, error) {
+				f, err := createFile(p)
+				return slowFile{f, takes}, err
+			}})
+			l.Open()
+			defer l.Close(false)
+			l.Start([]byte("a"))
+			for i := range 200 {
+				l.Append([]byte("b"), false)
+				time.Sleep(70 * time.Millisecond)
+				if overdue := l.Progress().Overdue(time.Now()); i > 30 && overdue != slow {
+					t.Fatalf("with syncs of %v, overdue is %t after entry %d", takes, overdue, i)
+				}
+			}
+		})
+	}
+}

@@ -117,6 +117,9 @@ func (k *keeper) run(before []<-chan struct{}) {
 		case now := <-ticker.C:
 			seconds++
 			k.describe(m)
+			if w := k.writer.Load(); w != nil && k.stream.Progress().Overdue(now) {
+				w.release() // an idle match has no write that would notice
+			}
 			if k.isMarker() && !k.store.cfg.Peers.Alone() && seconds%markerClock == 0 {
 				k.stream.Append(matchfile.AppendClock(nil, now), false)
 			}

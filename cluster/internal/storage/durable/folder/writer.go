@@ -26,8 +26,8 @@ const maxWaiting = 256
 // round, one that emits an event or calls a service, and in a turn-based game every one in which a player or
 // operator acted. A tick that is stored as a record also waits until the standby has verified it.
 // If a write fails or takes longer than disk.MaxDelay, ticks are released without it and the match is unprotected. If
-// only a sync takes longer, ticks still wait for their writes. In a cluster, the guard releases ticks, and the writer
-// only limits that.
+// only a sync takes longer, ticks still wait for their writes. The match is also unprotected while any tick has waited
+// disk.MaxUnsynced for its sync. In a cluster, the guard releases ticks, and the writer only limits that.
 type writer struct {
 	*keeper
 	def    game.Def
@@ -258,6 +258,9 @@ func (w *writer) releaseStored(m *host.Match) (synced bool) {
 	}
 	if w.behind != nil && written < len(w.waiting) && w.waiting[written].tick <= w.cleared {
 		why = cmp.Or(why, disk.ErrSlow) // players have seen ticks that are still not written
+	}
+	if p.Overdue(now) {
+		why = cmp.Or(why, disk.ErrSlow)
 	}
 	w.protectLocked(m, why)
 	switch {

@@ -295,10 +295,7 @@ func (logic) Restore(func(game.Setup) (game.Match, error), game.Setup, []byte, [
 }
 
 // CanSleep is for game.AsSleeper.
-func (l logic) CanSleep() bool {
-	_, ok := game.AsSleeper(l.sim.Match)
-	return ok
-}
+func (l logic) CanSleep() bool { return loop.Sleeps(l.sim.Match, l.sim.Def.SeatHold) }
 
 // NextDeadline implements game.Sleeper.
 func (l logic) NextDeadline() uint32 { return l.sim.nextDeadline() }

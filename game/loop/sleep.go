@@ -6,14 +6,31 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/hosting"
 	"github.com/overtime-server/overtime/game/internal/running"
 )
 
-// CanSleep reports whether the match is a world, or its game is a game.Sleeper.
+// longestLiveHold is the longest seat hold, in seconds, of a match that is not played by mail.
+const longestLiveHold = 10 * 60
+
+// Sleeps reports whether a game's match can sleep if it holds seats for so many seconds: it is a game.Sleeper, or it is
+// played by mail. Like game.AsSleeper, it does not look through wrappers.
+func Sleeps(m game.Match, seatHold int) bool {
+	if _, ok := game.AsSleeper(m); ok || seatHold <= longestLiveHold {
+		return ok
+	}
+	typed, ok := m.(running.Match)
+	return ok && typed.EventDriven()
+}
+
+// CanSleep reports whether the match is a world, or Sleeps holds for it.
 func (c *Core) CanSleep() bool {
-	_, ok := game.AsSleeper(c.world)
-	return ok || c.head.World && !c.def.Unattended
+	var hold uint32
+	if c.has(behavior.MailGames) && !c.head.World {
+		hold = c.head.SeatHold / uint32(c.head.Hz)
+	}
+	return Sleeps(c.world, int(hold)) || c.head.World && !c.def.Unattended
 }
 
 // CanSleep is Core.CanSleep. Any goroutine.

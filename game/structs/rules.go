@@ -75,7 +75,7 @@ type Rules[S any] struct {
 
 	// NextDeadline lets matches sleep while no player is connected; see [game.Sleeper]. It returns the first tick
 	// at which Step would change the state without any event or input, or 0 if there is none. It can ignore timers. A
-	// game that has timers, but neither Input nor Step, sleeps without it.
+	// game with neither Input nor Step sleeps without it, if it has timers or holds seats for over ten minutes.
 	NextDeadline func(s *S) uint32
 
 	// Postpone moves the deadlines that the state holds as values of Tick.N, while an operator has paused the match;

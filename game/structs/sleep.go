@@ -5,9 +5,12 @@ import "slices"
 // CanSleep tells game.AsSleeper whether the game has Rules.NextDeadline, or nothing but timers that run by themselves.
 func (m *match) CanSleep() bool {
 	r := &m.rules
-	return r.NextDeadline != nil || r.Step == nil && r.Input.apply == nil &&
-		slices.ContainsFunc(r.Handlers, func(h callback) bool { return h.trigger == onTimer })
+	return r.NextDeadline != nil ||
+		m.EventDriven() && slices.ContainsFunc(r.Handlers, func(h callback) bool { return h.trigger == onTimer })
 }
+
+// EventDriven implements running.Match.
+func (m *match) EventDriven() bool { return m.rules.Step == nil && m.rules.Input.apply == nil }
 
 // NextDeadline implements game.Sleeper.
 func (m *match) NextDeadline() (tick uint32) {

@@ -115,8 +115,8 @@ func (s *Store) Tally(k *vocab.Counters) {
 	k.Claims = map[string]uint64{"woken": s.woken.Load(), "revived": s.revived.Load()}
 }
 
-// maySleep reports whether the matches of a game can sleep. It is true if one with the default settings does not
-// tell.
+// maySleep reports whether the matches of a game can sleep, with any seat hold. It is true if one with the default
+// settings does not tell.
 func maySleep(def game.Def) bool {
 	var sleeps bool
 	err := sandbox.Run(matchfile.LoadTime, func() error {
@@ -125,7 +125,7 @@ func maySleep(def game.Def) bool {
 			setup.Static = def.Static(setup)
 		}
 		m, err := def.New(setup)
-		_, sleeps = game.AsSleeper(m)
+		sleeps = loop.Sleeps(m, game.MaxSeatHold)
 		return err
 	})
 	return err != nil || sleeps

@@ -56,8 +56,8 @@ func TestSimGameByMailSleepsWithoutATimer(t *testing.T) {
 				id := made["match_id"].(string)
 				visit(w, n, id, "ada", false)
 				time.Sleep(time.Minute)
-				if _, got := w.Call(n, "GET", "/v1/matches", "", ""); (n.Host.Count() == 0) != c.sleeps {
-					w.Fail("want asleep %t, got %v", c.sleeps, got)
+				if asleep := n.Host.Count() == 0; asleep != c.sleeps {
+					w.Fail("after a minute without players, asleep is %t", asleep)
 				}
 				if bob := visit(w, n, id, "bob", false); bob.number != 2 {
 					w.Fail("the second player has the number %d", bob.number)

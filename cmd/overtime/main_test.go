@@ -24,6 +24,8 @@ import (
 func TestMain(m *testing.M) {
 	if as := os.Getenv(asProgram); as == goldGame {
 		goldProgram().Main()
+	} else if as == powerGames {
+		powerProgram().Main()
 	} else if as == quarryName {
 		quarryProgram().Main()
 	} else if as != "" {
@@ -144,6 +146,7 @@ func TestUsageErrors(t *testing.T) {
 	if err := os.WriteFile(text, []byte("this is no journal"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	t.Chdir(dir) // where serve creates its data folder
 	serve := []string{"serve", "--listen", loopback, "--admin", loopback}
 	for _, c := range []struct {
 		args []string
@@ -302,7 +305,8 @@ func damage(t *testing.T, file string) {
 }
 
 func TestBotsReport(t *testing.T) {
-	p := start([]string{"OVERTIME_ADMIN_KEY=k"}, "serve", "--listen", loopback, "--admin", loopback, "--log-level", "info")
+	p := start([]string{"OVERTIME_ADMIN_KEY=k"}, "serve", "--listen", loopback, "--admin", loopback, "--log-level", "info",
+		"--durable=false")
 	url, admin := p.serving(t)
 	for _, c := range []struct {
 		key  string

@@ -270,8 +270,7 @@ func TestScriptMatchSurvivesARestart(t *testing.T) {
 	serve := func(at *node) *node {
 		exe, _ := os.Executable()
 		n := startProgram(t, exe, "", at, nil, func(cmd *exec.Cmd) { // with only the first two addresses
-			cmd.Args = append(cmd.Args[:6], filepath.Join(dir, "dist"), "--data", data, "--durable",
-				"--record", recordings)
+			cmd.Args, cmd.Dir = append(cmd.Args[:6], filepath.Join(dir, "dist"), "--record", recordings), dir
 		})
 		within(t, "the node is ready", func() bool { return n.ready() > 0 })
 		return n

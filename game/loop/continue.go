@@ -21,12 +21,7 @@ const recentlyOnline = 10 * time.Second
 // tokens, samples, commands and messages go on from what the core has. Config.LastTick keeps the ticks in their
 // rhythm. Errors: ErrConfig, and a core that cannot be saved.
 func Continue(cfg Config, core *Core, sink Sink) (*Match, error) {
-	m, err := continued(cfg, core, sink)
-	if err != nil {
-		return nil, err
-	}
-	go m.run()
-	return m, nil
+	return launch(cfg, func(cfg Config) (*Match, error) { return continued(cfg, core, sink) })
 }
 
 // continued makes a match whose goroutine is not running yet.

@@ -152,6 +152,7 @@ func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 	if p.waste.holds(v.ID, 0) {
 		return DoorError(indebtedText)
 	}
+	defer c.watch.Enter().Leave()
 	if err := c.def.Door(c.world, *v); err != nil {
 		text := game.CutText(strings.ToValidUTF8(err.Error(), "\uFFFD"), maxDoorText)
 		said := DoorError(cmp.Or(text, "you cannot enter this match"))

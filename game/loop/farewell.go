@@ -109,6 +109,7 @@ func (m *Match) finalRows(rows *game.Rows) (ok bool) {
 				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
 		}
 	}()
+	defer m.core.watch.Enter().Leave()
 	m.core.Rows(rows)
 	m.addViews(rows)
 	return true

@@ -106,5 +106,6 @@ func (m *Match) wantedBots() int {
 				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", m.core.tick, "err", p)
 		}
 	}()
+	defer m.core.watch.Enter().Leave()
 	return min(max(0, m.cfg.Game.Bots(m.core.world)), m.cfg.Seats)
 }

@@ -47,10 +47,13 @@ func (m *Match) Limit(tick uint32) {
 
 // released returns the last tick whose output may leave. Called by the match's goroutine.
 func (m *Match) released() uint32 {
-	if m.gate == nil {
-		return m.core.tick
+	switch {
+	case m.gate != nil:
+		return m.gate.allow(m.gate.recorded)
+	case m.hung:
+		return m.tick.Load()
 	}
-	return m.gate.allow(m.gate.recorded)
+	return m.core.tick
 }
 
 // Hold lets nothing leave after the last released tick, until the next Release: with [Solo], after the tick that was stepped last. It

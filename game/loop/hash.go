@@ -51,6 +51,7 @@ func StateHash(state []byte) uint64 {
 // with that.
 func (m *Match) rowsHash() (hash uint64, ok bool) {
 	defer func() { ok = recover() == nil }()
+	defer m.core.watch.Enter().Leave()
 	m.core.Rows(m.rows)
 	if m.tap != nil {
 		m.tap.collect(m.core)

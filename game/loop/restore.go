@@ -38,14 +38,16 @@ func (c *Core) Stepped() bool { return c.cur.stepped }
 // RoundEnded reports whether the last tick ended a round or the match.
 func (c *Core) RoundEnded() bool { return c.cur.ended || c.stopped }
 
-// Core returns the state of a match that has left this node, or nil before Done is closed.
+// Core returns the state of a match that has left this node, or nil before Done is closed and if it has Hung.
 func (m *Match) Core() *Core {
 	select {
 	case <-m.done:
-		return m.core
+		if !m.hung {
+			return m.core
+		}
 	default:
-		return nil
 	}
+	return nil
 }
 
 func (m *Match) replicateState(rec *journal.Record) {

@@ -33,6 +33,7 @@ func (s *seer) see(sight *game.Sight) {
 	if _, predicts := hosting.Find[game.Seer](s.m.core.world); !predicts || s.failed.Load() {
 		return
 	}
+	defer s.m.core.watch.Enter().Leave()
 	if s.copy == nil || !s.idle.Reset(seerIdle) {
 		s.create()
 	}

@@ -72,6 +72,7 @@ func (c *Core) State() *State {
 	if c.savedFor == c.tick && c.tick != 0 {
 		return &c.saved
 	}
+	defer c.watch.Enter().Leave()
 	old := c.saved.Swap(nil) // the game may panic, and only a whole state can be used again
 	b := old[:0]
 	if c.head.LargeSaves {

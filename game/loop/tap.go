@@ -168,7 +168,7 @@ func (m *Match) closeTap() {
 		return
 	}
 	released := m.released()
-	if m.core.stopped && released >= m.core.tick {
+	if !m.hung && m.core.stopped && released >= m.core.tick {
 		released = max(released, m.tap.scene.Tick)
 	}
 	m.tap.Close(released)

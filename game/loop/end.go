@@ -103,7 +103,7 @@ func (m *Match) close(text string, refusal Refusal) {
 	m.closeTap()
 	m.sink.Over(m.outcome, text)
 	last := m.core
-	if m.outcome == OverFailed {
+	if m.outcome == OverFailed || m.hung {
 		last = nil
 	}
 	if err := m.rec.close(last, text); err != nil {

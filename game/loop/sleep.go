@@ -40,6 +40,7 @@ func (m *Match) CanSleep() bool { return m.canSleep }
 // date, the end of a seat hold, or another attempt at events that wait. It is math.MaxUint32 if there is none,
 // and 0 if the match cannot sleep now.
 func (c *Core) IdleUntil() uint32 {
+	defer c.watch.Enter().Leave()
 	until := c.idleTicks()
 	if until == 0 {
 		return 0

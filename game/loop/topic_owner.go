@@ -73,7 +73,7 @@ func (m *Match) askTopics() {
 	if !m.tested {
 		defer m.recoverTopics()
 	}
-	m.hear(world.Hears())
+	m.hear(m.core.heardBy(world))
 }
 
 func (m *Match) recoverTopics() {

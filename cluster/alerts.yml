@@ -99,6 +99,13 @@ groups:
           summary: "{{ $value }} worlds or stored matches do not run: {{ $labels.reason }}"
           description: GET /v1/problems names them and their errors. Deploy a fix, roll back, or restore an earlier state.
 
+      - alert: OvertimeGameLogicHangs
+        expr: sum by (job, instance) (overtime_hung_calls) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Game logic on {{ $labels.instance }} has not returned from {{ $value }} calls"
+          description: GET /v1/problems names the matches and the lines of code. Deploy a fix. Only a restart of the node frees the cores of endless loops.
+
       - alert: OvertimePlayersLockedOut
         expr: sum by (job, reason) (increase(overtime_entries_refused_total{reason=~"world-failed|unloadable|save-held|save-too-large|save-unfit|join-failed|world-limit|server-full"}[5m])) > 0
         labels: {severity: critical}

@@ -73,6 +73,7 @@ tests:
       - {series: 'overtime_matches_stopped{job="overtime", instance="a", reason="failed"}', values: '0x10 1x20 0x30'}
       - {series: 'overtime_entries_refused_total{job="overtime", instance="a", reason="save-held"}', values: '0x10 0+1x20 20x30'}
       - {series: 'overtime_entries_refused_total{job="overtime", instance="a", reason="match-full"}', values: '0x10 0+30x20 600+1x30'}
+      - {series: 'overtime_hung_calls{job="overtime", instance="a", match="w1"}', values: '_x10 1x20 stale'}
       - {series: 'overtime_worlds{job="overtime", instance="a"}', values: '10x10 95x20 50x30'}
       - {series: 'overtime_worlds_limit{job="overtime", instance="a"}', values: '100x60'}
     promql_expr_test:
@@ -80,6 +81,7 @@ tests:
         eval_time: 25m
         exp_samples:
           - {labels: '{alertname="OvertimeMatchesStopped"}', value: 1}
+          - {labels: '{alertname="OvertimeGameLogicHangs"}', value: 1}
           - {labels: '{alertname="OvertimePlayersLockedOut"}', value: 1}
           - {labels: '{alertname="OvertimeEntriesRefused"}', value: 1}
           - {labels: '{alertname="OvertimeWorldsNearLimit"}', value: 1}

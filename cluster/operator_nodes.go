@@ -148,6 +148,13 @@ func (n *Node) problems(context.Context, string, peers.Nothing) (list []reported
 		add("game", "game %s has failed to start a match in the last minute: %.500s", game, text)
 		list[len(list)-1].Key = "start of " + game
 	}
+	for _, x := range n.host.Hangs() {
+		cost := ""
+		if x.UsesCore() {
+			cost = ", and keeps a core busy until the node restarts"
+		}
+		add("game", "the game logic of match %s has not returned (%s)%s: it was at %.1000s", x.Match, x.In, cost, x.At)
+	}
 	for game, err := range n.host.FailedChecks() {
 		add("game", "Save and Load do not restore the matches of game %s, or it is not deterministic, so a failover "+
 			"may change or end them: %.500v", game, err)

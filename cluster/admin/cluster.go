@@ -19,6 +19,9 @@ var (
 		"reason")
 	mStopped = gauge("matches_stopped",
 		"Stored matches that this node knows not to run, by reason: failed or unloadable.", "reason")
+	mHung = gauge("hung_calls",
+		"Calls of game logic that this node has given up because they did not return, by match.", "match")
+	mCoresLost   = gauge("cores_lost", "Cores that such calls keep busy until the node restarts.")
 	mWorlds      = gauge("worlds", "Worlds in the whole cluster.")
 	mWorldsLimit = gauge("worlds_limit", "Maximum number of worlds in the whole cluster.")
 
@@ -107,6 +110,8 @@ func (p putter) cluster(k *vocab.Counters) {
 	}
 	labelled(p, mEntriesRefused, k.EntriesRefused)
 	labelled(p, mStopped, k.Stopped)
+	labelled(p, mHung, k.Hung)
+	p.value(mCoresLost, float64(k.CoresLost))
 	p.value(mWorlds, float64(k.Worlds))
 	p.value(mWorldsLimit, float64(k.MaxWorlds))
 	labelled(p, mExits, k.Exits)

@@ -42,7 +42,7 @@ var operations = [...][]string{
 	RoleAdmin: strings.Fields(`createMatch deleteMatch pauseMatch endMatch sendEvent signTokens getMatchState
 		deleteReplay createTicket getTicket deleteTicket acceptTicket declineTicket deletePlayer
 		exportWorld exportWorldHistory importWorld restoreWorld resetWorld deleteWorld moveWorld releaseWorldSaves
-		drainNode undrainNode reloadNode removeDeadNodes`),
+		retryWorld drainNode undrainNode reloadNode removeDeadNodes`),
 }
 
 // LeastRole returns the least role that may call an operation. It is RoleAdmin for one that is not listed.

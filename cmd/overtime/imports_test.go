@@ -258,7 +258,7 @@ var rules = map[string]rule{
 
 	"cluster/internal/matches/host": {own: []string{vocab, "cluster/internal/nodes/topics",
 		"cluster/internal/base/directory", "cluster/internal/base/epoch", "cluster/internal/nodes/identity",
-		"cluster/internal/nodes/locator", "cluster/internal/matches/replica",
+		"cluster/internal/nodes/locator", "cluster/internal/matches/replica", "cluster/internal/base/sandbox",
 		"cluster/internal/base/backoff", "cluster/internal/base/names", "cluster/internal/base/rooms",
 		"cluster/internal/nodes/results", "cluster/internal/nodes/routing",
 		"cluster/admin", "cluster/internal/base/pages", "cluster/internal/nodes/peers", "cluster/internal/matches/recordings", "game", "game/journal", "game/loop", "game/structs", "netcode", "netcode/token"}},

@@ -22,24 +22,27 @@ var ErrStuck = errors.New("the game logic does not return: is there an infinite 
 // for ever, and whatever it uses is lost to the caller.
 func Run(limit time.Duration, f func() error) error {
 	done := make(chan error, 1)
-	go func() {
-		defer func() {
-			switch p := recover().(type) {
-			case nil:
-			case scripted:
-				done <- fmt.Errorf("panic: %w", p)
-			default:
-				done <- fmt.Errorf("panic: %v%s", p, where())
-			}
-		}()
-		done <- f()
-	}()
+	go func() { done <- Try(f) }()
 	select {
 	case err := <-done:
 		return err
 	case <-time.After(limit):
 		return ErrStuck
 	}
+}
+
+// Try returns the error of f, or one that says where it panicked.
+func Try(f func() error) (err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case scripted:
+			err = fmt.Errorf("panic: %w", p)
+		default:
+			err = fmt.Errorf("panic: %v%s", p, where())
+		}
+	}()
+	return f()
 }
 
 // scripted is dynamic.Failure, which this package cannot import. Its text has the lines of a game in TypeScript.
@@ -49,17 +52,25 @@ type scripted interface {
 }
 
 // where lists the lines of the rules that a panic came from, the innermost first, for the function that recovers.
-func where() (lines string) {
+func where() (text string) {
 	pcs := make([]uintptr, 64)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
+	for _, line := range lines(pcs[:runtime.Callers(3, pcs)]) {
+		text += "\n  " + line
+	}
+	return text
+}
+
+// lines lists the innermost stretch of a stack that is not the server's.
+func lines(pcs []uintptr) (lines []string) {
+	frames := runtime.CallersFrames(pcs)
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		switch {
 		case strings.HasPrefix(f.Function, "runtime."):
 		case !ours(f):
-			lines += fmt.Sprintf("\n  %s:%d", f.File, f.Line)
-		case lines != "":
+			lines = append(lines, fmt.Sprintf("%s:%d", f.File, f.Line))
+		case lines != nil:
 			return lines
 		}
 	}

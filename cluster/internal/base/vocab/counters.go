@@ -53,6 +53,8 @@ type Counters struct {
 
 	EntriesRefused    map[string]uint64 // attempts of players to enter a match that have failed, by reason
 	Stopped           map[string]int    // stored matches that this node knows not to run: failed, unloadable
+	Hung              map[string]int    // calls of games that have been given up, by match
+	CoresLost         int               // those of them that keep a core busy
 	Worlds, MaxWorlds int               // in the whole cluster
 
 	Region     string                   // of this node

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/scheduler"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/link"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // group is this node's part in the ownership of one match: owner, standby, witness, or candidate for one of these. It
@@ -65,6 +66,10 @@ type group struct {
 	move             chan error        // who waits for the end of a move; nil: nobody
 	buf              []byte            // memory for messages
 	spare            []event
+	unread           []event     // of handleAll, from the one at hand on
+	watch            *loop.Watch // of the goroutine
+	watchesCopy      bool        // follower: see host.Watches
+	hung             bool        // the game has not returned from a call for a copy, so this node takes no further one
 	out              guard.Message
 	unresponsiveTill map[string]int64 // owner: nodes that were offered and took no part, and until when they are left out
 	standbyBackoff   standbyBackoff   // owner: of those before
@@ -138,18 +143,22 @@ func (g *group) read() {
 		g.handle(g.now(), &event{kind: eventTick, tick: tick})
 		g.runActions()
 	}
-	for rest := events; len(rest) > 0; {
-		n, taken := g.followBatch(rest)
-		for i := 0; i < n && !taken; i++ {
-			g.handle(g.now(), &rest[i])
-			g.runActions()
-		}
-		rest = rest[n:]
-	}
+	g.handleAll(events)
 	g.dropSlowStandby()
 	g.helpCandidate()
 	clear(events)
 	g.spare = events
+}
+
+func (g *group) handleAll(events []event) {
+	for g.unread = events; len(g.unread) > 0; {
+		n, taken := g.followBatch(g.unread)
+		for i := 0; i < n && !taken; i++ {
+			g.handle(g.now(), &g.unread[i])
+			g.runActions()
+		}
+		g.unread = g.unread[n:]
+	}
 }
 
 func (g *group) handle(now int64, e *event) {

@@ -30,6 +30,9 @@ func (g *group) encodeOrigin() []byte {
 
 // loading is replica.StandbyConfig.Game, which is called while the Begin that has set g.config is received.
 func (g *group) loading(name string, version uint32) (game.Def, bool) {
+	if g.hung {
+		return game.Def{}, false
+	}
 	return g.f.host.Loading(name, version, g.rollback, g.config.Spec)
 }
 
@@ -69,8 +72,11 @@ func (g *group) checkInBackground(check func()) {
 		return
 	}
 	g.nextCheck.Store(math.MaxInt64)
+	name := g.config.Spec.Game
 	g.f.peers.Go(func() {
-		check()
+		if g.f.host.Load(g.match, name, "trial load", func() error { check(); return nil }) != nil {
+			return // it hangs, and is not repeated
+		}
 		g.nextCheck.Store(g.now() + min(checkPause*(g.now()-began), maxCheckPause))
 	})
 }
@@ -83,6 +89,7 @@ func (g *group) keepCopy(source *replica.Source) bool {
 		return false
 	}
 	g.standby, g.stepped = kept, time.Now()
+	g.watchesCopy = g.f.host.Watches(g.config.Spec.Game)
 	g.setCopied(true)
 	g.setCopySize(max(kept.StateSize(), minCopySize))
 	return true
@@ -92,6 +99,30 @@ func (g *group) keepCopy(source *replica.Source) bool {
 func (g *group) dropCopy() {
 	g.standby, g.inherited = nil, false
 	g.setCopied(false)
+}
+
+// callCopy runs what may call the game for the copy, and returns the answer for the owner, which f appends to dst.
+func (g *group) callCopy(f func(s *replica.Standby, dst []byte) ([]byte, error)) ([]byte, error) {
+	s, dst := g.standby, g.buf[:0]
+	if g.watchesCopy {
+		defer g.watch.Enter().Leave()
+	}
+	return f(s, dst)
+}
+
+// abandonCopy leaves the copy, and the memory that it was given, to a call that does not return. The group then refuses
+// to stand by, as it does for a game that the node lacks.
+func (g *group) abandonCopy() {
+	g.hung, g.watch = true, nil
+	if len(g.unread) == 0 { // an earlier group has made that call
+		return
+	}
+	g.buf, g.batch = nil, nil
+	g.hold.Release(host.HangTime)
+	g.dropCopy()
+	g.guard.Dropped(g.now())
+	g.startFollowing(g.term)
+	g.handleAll(g.unread[1:])
 }
 
 func (g *group) setCopied(copied bool) {
@@ -127,12 +158,12 @@ func (g *group) follow(from string, m *replica.Message) {
 			return
 		}
 		g.config, g.rollback = in.Origin, in.Rollback
-		g.mode = in.Mode
+		g.mode, g.watchesCopy = in.Mode, g.f.host.Watches(in.Spec.Game)
 		g.setMarksWait(in.Wait)
 	} else {
 		g.stepped = time.Now()
 	}
-	answer, err := g.standby.Receive(g.buf[:0], m)
+	answer, err := g.callCopy(func(s *replica.Standby, dst []byte) ([]byte, error) { return s.Receive(dst, m) })
 	g.answer(from, answer, err)
 }
 
@@ -162,7 +193,11 @@ func (g *group) followBatch(events []event) (n int, taken bool) {
 		return 1, false
 	}
 	start := time.Now()
-	answer, taken := g.standby.ReceiveBatch(g.buf[:0], g.batch)
+	batch := g.batch
+	answer, _ := g.callCopy(func(s *replica.Standby, dst []byte) (answer []byte, _ error) {
+		answer, taken = s.ReceiveBatch(dst, batch)
+		return answer, nil
+	})
 	if clear(g.batch); taken {
 		g.answer(from, answer, nil)
 		g.runActions()
@@ -178,7 +213,7 @@ func (g *group) swap(from string, s *replica.Snapshot) {
 	if g.standby == nil || !g.guard.Take(from, g.term) {
 		return
 	}
-	answer, err := g.standby.Swap(g.buf[:0], s)
+	answer, err := g.callCopy(func(held *replica.Standby, dst []byte) ([]byte, error) { return held.Swap(dst, s) })
 	g.answer(from, answer, err)
 }
 

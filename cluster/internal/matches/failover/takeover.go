@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -173,8 +174,13 @@ func (g *group) continueMatch(r guard.Record) error {
 		return errors.New("this node has no copy of the match")
 	}
 	defer g.dropCopy() // last, so that this node never seems to have neither a copy nor the match
-	was := g.standby.Version()
-	core, over, err := g.standby.Promote()
+	held, was := g.standby, g.standby.Version()
+	var core *loop.Core
+	var over replica.Handover
+	err := g.f.host.Load(g.match, g.config.Spec.Game, "takeover", func() (err error) {
+		core, over, err = held.Promote()
+		return err
+	})
 	if err != nil {
 		return err
 	}

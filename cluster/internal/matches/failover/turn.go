@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/matches/guard"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // Whoever has a group's turn drives its guard. The group's goroutine has it, except while it waits. In that time, the
@@ -20,8 +22,17 @@ const timerMargin = 250
 // run is the group's goroutine. It ends with the node, or when the match is long over.
 func (g *group) run() {
 	defer g.end()
+	defer context.AfterFunc(g.f.peers.Life(), g.inbox.ring)()
+	if g.f.host.Contain(g.match, "standby", host.HangTime, g.drive) != nil {
+		g.abandonCopy()
+		g.drive(nil)
+	}
+}
+
+// drive handles events until the group ends. It defers nothing, because run takes its place if the copy hangs.
+func (g *group) drive(w *loop.Watch) {
+	g.watch = w
 	life := g.f.peers.Life()
-	defer context.AfterFunc(life, g.inbox.ring)()
 	g.runActions()
 	for {
 		due := g.deadline() <= g.now()

@@ -48,6 +48,8 @@ type Config struct {
 	Stores  bool // the node has a data folder
 	Durable bool // and keeps its matches there when it stops
 
+	Development bool // it runs under overtime dev
+
 	// Dispatch is told when there may be something to do for the calls or events of a match. It must not block. nil:
 	// matches have no outbox.
 	Dispatch func(m *Match)
@@ -78,6 +80,7 @@ type Host struct {
 	divergences  findings       // locks itself
 	altered      findings       // locks itself
 	stops        stops          // locks itself
+	hangs        hangs          // locks itself
 
 	stopping atomic.Bool               // Shutdown was called
 	exits    [len(exits)]atomic.Uint64 // matches that have left, by Exit
@@ -184,6 +187,9 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 	if cfg.Game.Clock {
 		h.cfg.Peers.AwaitClock()
 		cfg.Now = h.cfg.Peers.Now
+	}
+	if id := cfg.ID; h.Watches(cfg.Game.Name) {
+		cfg.Contain = func(in string, f func(*loop.Watch)) error { return h.Contain(id, in, HangTime, f) }
 	}
 	h.cfg.Topics.Connect(&cfg, first > 0)
 	seats, reserved := h.seats.follow(cfg.ID), &reservations{match: cfg.ID, index: &h.coming}

@@ -28,7 +28,7 @@ const (
 	Parked                // its node stops, and no other node can continue it
 	Asleep                // it sleeps
 	Fenced                // the store has given it to another copy
-	Failed                // it is a world whose game logic has failed: it sleeps, and is tried again
+	Failed                // it is a world whose game logic has failed: it sleeps, and is tried again unless it has hung
 	Lost                  // it can continue nowhere
 	Relocated             // it is a world that continues from the store at once, in another region
 )
@@ -131,6 +131,8 @@ func (h *Host) finish(m *Match, over func()) {
 	<-m.Done()
 	exit := exitOf(Exit(m.asked.Load()), m.Info().Outcome, h.cfg.Router.Elsewhere(m.ID()))
 	switch {
+	case m.Hung() && (exit == Asleep || exit == Relocated): // it has no state to leave with
+		exit = Failed
 	case exit != Ended:
 	case m.interrupted() && m.Stopped():
 		exit = GivenUp

@@ -213,6 +213,10 @@ func (h *Host) Tally(k *vocab.Counters) {
 	for _, x := range h.Stopped() {
 		k.Stopped[x.Reason]++
 	}
+	k.Hung, k.CoresLost = map[string]int{}, h.LostCores()
+	for _, x := range h.Hangs() {
+		k.Hung[x.Match]++
+	}
 	for _, m := range h.All() {
 		i := m.Info()
 		k.Matches[i.Game]++

@@ -78,6 +78,14 @@ func failedStop(m *Match) Stop {
 	return x
 }
 
+// HangOf returns how the game has hung in a world that has left with Failed, or "". It must not be tried again then.
+func HangOf(m *Match) string {
+	if !m.Hung() {
+		return ""
+	}
+	return m.Info().Failure
+}
+
 type stoppedMatches struct {
 	mu       sync.Mutex // guards the following
 	all      map[string]Stop
@@ -210,6 +218,7 @@ func (h *Host) ForgetStopped(ctx context.Context, match string) {
 
 func (h *Host) handleForget(_ context.Context, _ string, match string) (peers.Nothing, error) {
 	h.stopped.forget(match)
+	h.hangs.pardon(match)
 	return peers.Nothing{}, nil
 }
 

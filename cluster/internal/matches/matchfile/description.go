@@ -29,6 +29,8 @@ type Description struct {
 	Key    []byte          `json:"key_hash,omitempty"` // of the idempotency key that created the match
 	Match  vocab.Match     `json:"match"`              // as the API last showed it
 
+	Hang Hang `json:"hang,omitzero"`
+
 	Nodes   int      `json:"nodes,omitempty"`      // size of the cluster
 	Members []string `json:"members,omitempty"`    // data folders of its standby and witness, or else their node ids
 	Epoch   uint32   `json:"next_epoch,omitempty"` // in which a parked match continues

@@ -20,7 +20,7 @@ import (
 
 const (
 	// LoadTime is how long a game's code may take to load a state and replay the records after it.
-	LoadTime = 30 * time.Second
+	LoadTime = sandbox.LoadTime
 	// MinDowntime is how long any match may have been down and still continue.
 	MinDowntime = 10 * time.Minute
 )
@@ -65,7 +65,7 @@ func (f *File) Game(games Games) (game.Def, error) {
 	def, ok := games.Loading(name, version, f.Match.Rollback, f.Spec)
 	switch {
 	case ok:
-		return def, nil
+		return def, f.refusal(def)
 	case def.Name != "" && def.Version < version:
 		return def, Unloadable{fmt.Errorf("version %d of game %s does not let version %d take its matches back; "+
 			"start it again, or list it in Def.Loads", version, name, def.Version)}
@@ -105,7 +105,7 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 	for records := f.Records; ; {
 		var core *loop.Core
 		applied, diverged := -1, false
-		err := sandbox.Run(LoadTime, func() (err error) {
+		err := f.contain(games, func() (err error) {
 			if core, err = f.load(def, timeFor(def, games)); err != nil {
 				return err
 			}
@@ -134,6 +134,18 @@ func (f *File) Rebuild(games Games, log *slog.Logger) (*loop.Core, error) {
 			"ticks", len(records)-applied, "err", err)
 		records = records[:applied]
 	}
+}
+
+// contain runs the game's code for the file's state. The Games of a node report a hang, and count its core.
+func (f *File) contain(games Games, load func() error) error {
+	type node interface {
+		Watches(game string) bool
+		Load(match, game, in string, f func() error) error
+	}
+	if n, ok := games.(node); ok && n.Watches(f.Header.Game) {
+		return n.Load(f.Header.Match, f.Header.Game, fmt.Sprint("load of tick ", f.Tick), load)
+	}
+	return sandbox.Run(LoadTime, load)
 }
 
 // Alters reports whether the core that Rebuild has returned lacks the state to which the Records once led. Another

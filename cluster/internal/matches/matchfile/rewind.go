@@ -34,6 +34,7 @@ func NewRewind(f *File, games Games) (*Rewind, error) {
 	if f.Unreadable == nil && (!f.Header.World || f.Header.Format < journal.Format5) {
 		return nil, Unloadable{errors.New("it is not the state of a world")}
 	}
+	f.Hang = Hang{} // an operator has asked for this state
 	core, err := f.vacated(games, (*loop.Core).Reopen)
 	if err != nil {
 		return nil, err

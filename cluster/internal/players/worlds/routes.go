@@ -48,7 +48,7 @@ func (s *Service) Routes() []admin.Route {
 		admin.Op("deleteWorld", "DELETE /v1/worlds/{id}", http.StatusNoContent,
 			"End a world unless it has ended, and delete its state and history", s.delete).
 			Fails(vocab.ErrNotFound, vocab.ErrBusy, vocab.ErrUnreachable).At(owner).Slow(),
-		s.releaseRoute(), s.moveRoute(),
+		s.releaseRoute(), s.retryRoute(), s.moveRoute(),
 	}, s.historyRoutes()...)
 }
 

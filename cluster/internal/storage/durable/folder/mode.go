@@ -115,7 +115,7 @@ func (w *writer) failCheck(err error) {
 
 // verify is the standby's goroutine. A replay can agree by chance, so one difference counts for all matches of a game.
 func (w *writer) verify(s *standby, mode replica.Mode) {
-	err := s.run(w.done, func(tick uint32) {
+	verified := func(tick uint32) {
 		w.mu.Lock()
 		w.verified = max(w.verified, tick)
 		awaited := w.cleared > w.released
@@ -123,7 +123,14 @@ func (w *writer) verify(s *standby, mode replica.Mode) {
 		if awaited {
 			w.release()
 		}
-	})
+	}
+	var err error
+	run := func(watch *loop.Watch) { err = s.run(watch, w.done, verified) }
+	if h := w.store.cfg.Host; !h.Watches(w.game) {
+		run(nil)
+	} else if h.Contain(w.id, "copy for the disk", host.HangTime, run) != nil {
+		return // its jobs stay in the queue, so ticks are stored as differences
+	}
 	w.mu.Lock()
 	ended := w.ended
 	w.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -66,6 +67,7 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 	defer func() {
 		if err != nil { // the process has survived it
 			_ = os.Remove(s.path(id) + attemptSuffix)
+			s.noteHang(id, f, def, err)
 		}
 	}()
 	cfg := loop.Config{ID: id, Epoch: max(f.Epoch, epoch.After(f.Header.Epoch))}
@@ -100,6 +102,14 @@ func (s *Store) attempt(id string, f *matchfile.File) (m *host.Match, tick uint3
 		err = matchfile.Unloadable{Cause: err}
 	}
 	return m, tick, err
+}
+
+// noteHang keeps the next process from loading a match again, if err says that the game has hung on it.
+func (s *Store) noteHang(id string, f *matchfile.File, def game.Def, err error) {
+	file, unread := os.ReadFile(s.path(id))
+	if file = f.AppendHang(file, def, err); file != nil && unread == nil {
+		_ = disk.ReplaceBytes(s.path(id), file) // else it tries once more
+	}
 }
 
 // reportAltered says if a match does not continue from the state that its players saw.

@@ -96,8 +96,7 @@ func (s *Store) rewrite(ctx context.Context, id string, z *sleeper, change stora
 	if err != nil {
 		return nil, err
 	}
-	file := matchfile.AppendState(nil, &f.Description, &f.Header, f.Tick, f.State)
-	if err := s.Replace(id, file); err != nil {
+	if err := s.Replace(id, f.Standalone()); err != nil {
 		_ = os.Remove(s.path(id) + disk.NewSuffix) // which the next read could take for the world
 		return nil, unreachable(err)
 	}

@@ -79,10 +79,23 @@ func (s *Store) restoreSleeper(id string, f *matchfile.File) {
 	s.restLocked(id, z, f.Wake)
 }
 
-// recoverWorld lets a world whose game logic has failed continue from its file, when somebody asks for it.
-func (s *Store) recoverWorld(id string) {
-	s.cfg.Sleep.Fail(id)
-	if f := s.load(id, nil, vocab.Match{}); f != nil {
+// recoverWorld lets a world whose game logic has failed continue from its file, when somebody asks for it. One that
+// has hung is kept as unloadable instead.
+func (s *Store) recoverWorld(k *keeper, m *host.Match) {
+	id, hang := m.ID(), host.HangOf(m)
+	f := s.load(id, nil, vocab.Match{})
+	if w := k.writer.Load(); f != nil && hang != "" && w != nil && w.standby != nil {
+		w.standby.fold(f)
+	}
+	switch {
+	case f == nil:
+	case hang != "" && f.StopAfterHang(s.cfg.Host, hang) == nil:
+		if err := s.Replace(id, f.Standalone()); err != nil {
+			s.cfg.Log.Error("cannot update match file", "match", id, "exit", host.Failed, "err", err)
+		}
+		s.restoreFile(id, f)
+	default:
+		s.cfg.Sleep.Fail(id)
 		s.restoreSleeper(id, f)
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"sync/atomic"
+	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
@@ -27,6 +29,7 @@ type standby struct {
 	def   game.Def
 	stats *replica.Stats
 	jobs  chan standbyJob
+	ended chan *replica.Standby // gets the copy, or nil, when run has done all jobs; room for one
 
 	loading atomic.Bool // a snapshot is queued or being loaded
 
@@ -44,7 +47,8 @@ type standbyJob struct {
 }
 
 func newStandby(match string, def game.Def, stats *replica.Stats) *standby {
-	return &standby{match: []byte(match), def: def, stats: stats, jobs: make(chan standbyJob, maxJobs)}
+	return &standby{match: []byte(match), def: def, stats: stats, jobs: make(chan standbyJob, maxJobs),
+		ended: make(chan *replica.Standby, 1)}
 }
 
 // follow takes the arguments of loop.StateReplica.State, and reports whether the record will be verified soon after the
@@ -87,8 +91,26 @@ func (s *standby) flush() {
 // stop ends run after the queued jobs. No other method may be called afterwards.
 func (s *standby) stop() { close(s.jobs) }
 
+// fold is stop for a match that has hung. It replaces the records in its file by the state to which they have led here,
+// unless the copy hangs too.
+func (s *standby) fold(f *matchfile.File) {
+	s.stop()
+	var held *replica.Standby
+	select {
+	case held = <-s.ended:
+	case <-time.After(time.Second):
+	}
+	if held == nil {
+		return
+	}
+	if tick, state, err := held.State(nil); err == nil && tick == f.LastTick() {
+		f.Tick, f.State = tick, state
+		f.Records, f.Confirmed = nil, false
+	}
+}
+
 // run calls verified with the last tick of each batch, until done is closed. It returns an error if a replay differs.
-func (s *standby) run(done <-chan struct{}, verified func(tick uint32)) error {
+func (s *standby) run(w *loop.Watch, done <-chan struct{}, verified func(tick uint32)) error {
 	var held *replica.Standby
 	var ack []byte
 	for {
@@ -100,18 +122,25 @@ func (s *standby) run(done <-chan struct{}, verified func(tick uint32)) error {
 		switch {
 		case job.snapshot != nil:
 			var err error
-			if held, err = s.load(job); err != nil {
+			w.Enter()
+			held, err = s.load(job)
+			w.Leave()
+			if err != nil {
 				return err
 			}
 			s.loading.Store(false)
 		case job.records != nil:
 			tick := job.records[len(job.records)-1].Tick
 			var same bool
-			if ack, same = held.ReceiveBatch(ack[:0], job.records); !same {
+			w.Enter()
+			ack, same = held.ReceiveBatch(ack[:0], job.records)
+			w.Leave()
+			if !same {
 				return fmt.Errorf("the replay has another state at tick %d", tick)
 			}
 			verified(tick)
 		default:
+			s.ended <- held
 			return nil
 		}
 	}

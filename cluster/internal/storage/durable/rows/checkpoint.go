@@ -2,11 +2,13 @@ package rows
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/epoch"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/storage/durable/folder"
@@ -255,6 +257,9 @@ func (k *checkpointer) describe(m *host.Match, as matchfile.Status, x *capture) 
 // last returns the state in which the match has stopped. It has none if the game logic has left it undefined.
 func last(m *host.Match) *capture {
 	c := m.Core()
+	if m.Hung() {
+		return &capture{tick: m.Tick()}
+	}
 	if x := (&capture{header: c.Header(), tick: c.Tick()}); m.Info().Outcome != loop.OverFailed || m.Halted() {
 		x.state, _ = matchfile.Save(c) // nil after an error
 		return x
@@ -308,16 +313,35 @@ func (k *checkpointer) finish(m *host.Match) {
 		s.cfg.Router.EndTerm(id, m.Config().Epoch)
 	case host.Asleep, host.Parked, host.GivenUp, host.Failed, host.Relocated:
 		x := k.encode(m, s.cfg.StatusAfter(exit), last(m))
-		if exit == host.Failed {
+		if exit == host.Failed && host.HangOf(m) == "" {
 			s.cfg.Sleep.Fail(id)
 			x.Wake = time.Now().Add(store.RenewalLife)
 		}
 		s.deliver(id, func(ctx context.Context) error {
-			_, err := s.write(ctx, x)
+			x, err := k.afterHang(ctx, m, x)
+			if err == nil {
+				_, err = s.write(ctx, x)
+			}
 			if err == nil && x.Asleep {
 				s.cfg.Router.EndTerm(id, x.Term)
 			}
 			return err
 		}, x.State)
 	}
+}
+
+// afterHang returns the last write of a match: x, or for a world that has hung one that stops its last checkpoint.
+func (k *checkpointer) afterHang(ctx context.Context, m *host.Match, x *store.Checkpoint) (*store.Checkpoint, error) {
+	hang := host.HangOf(m)
+	if hang == "" {
+		return x, nil
+	}
+	stopped, err := k.store.rewritten(ctx, x.Match, func(stored storage.Stored, _ bool) (*matchfile.File, error) {
+		stored.File.First, stored.File.Match.Epoch = m.First, x.Term
+		return stored.File, stored.File.StopAfterHang(k.store.cfg.Host, hang)
+	})
+	if _, stateless := errors.AsType[matchfile.Unloadable](err); stateless || errors.Is(err, vocab.ErrNotFound) {
+		return x, nil
+	}
+	return stopped, err
 }

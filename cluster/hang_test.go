@@ -1,0 +1,54 @@
+package cluster_test
+
+import (
+	"context"
+	"net/http"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/overtime-server/overtime/cluster"
+	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/internal/testing/nodetest"
+	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/structs"
+)
+
+// Virtual time cannot pass during a busy loop, so this test takes as long as a node gives a call.
+func TestBusyLoopCostsACoreUntilItReturns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a hang in real time")
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
+	var spins atomic.Bool
+	spins.Store(true)
+	defer spins.Store(false)
+	type state struct {
+		N int32 `show:"all"`
+	}
+	rules := structs.Rules[state]{Def: game.Def{Name: "spin", Version: 1}, Start: func(*state, game.Setup) error {
+		for spins.Load() {
+		}
+		return nil
+	}}
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Games = []game.Def{rules.Game()} })
+	if _, err := nodetest.Inside(n).Operator.CreateMatch(context.Background(), vocab.MatchSpec{}, ""); err == nil {
+		t.Fatal("the match has started")
+	}
+	ready := func() bool { return nodetest.Do(t, "GET", n.URL()+"/readyz", "").Status == http.StatusOK }
+	nodetest.Eventually(t, "the node is not ready", func() bool { return !ready() })
+	for path, wanted := range map[string][]string{
+		"/metrics":     {"\novertime_cores_lost 1\n", "\novertime_hung_calls{match=\"m"},
+		"/v1/problems": {"keeps a core busy", "hang_test.go:"},
+	} {
+		body := string(nodetest.Do(t, "GET", n.AdminURL()+path, "").Body)
+		for _, text := range wanted {
+			if !strings.Contains(body, text) {
+				t.Errorf("%s lacks %q", path, text)
+			}
+		}
+	}
+	spins.Store(false)
+	nodetest.Eventually(t, "the node is ready again", ready)
+}

@@ -265,7 +265,11 @@ func (k *keeper) finish(m *host.Match) {
 	case host.State:
 		if exit == host.Failed {
 			err = k.stream.Close(true)
-			s.recoverWorld(k.id)
+			s.recoverWorld(k, m)
+			break
+		}
+		if m.Hung() { // its file stays as after a crash
+			err = k.stream.Close(true)
 			break
 		}
 		image, wake := k.image(m, s.cfg.StatusAfter(exit))

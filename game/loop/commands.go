@@ -181,7 +181,7 @@ func (p *planner) reserve(s *seatOf, data []byte) bool {
 	switch {
 	case p.ending != nil, taken == 0 && p.outboxFull(s) && (!q.barred || s.message < q.barrier):
 		return false
-	case p.waste.holds(s.id, taken), p.awaitsSaveOf(s):
+	case p.waste.delays(s.id, taken), p.awaitsSaveOf(s):
 		return false
 	case p.hasPostponed(s): // which bounds those
 		return false

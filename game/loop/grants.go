@@ -37,7 +37,7 @@ func (p *planner) grant(it *item) {
 		return
 	}
 	data := binary.LittleEndian.AppendUint32([]byte(game.GrantService), p.seats[i].number)
-	p.invoke(&item{number: uint32(len(game.GrantService)), data: append(data, it.data...), reply: it.reply})
+	p.invoke(it, uint32(len(game.GrantService)), append(data, it.data...))
 }
 
 // answerGrant answers an invocation with a grant that the game must not get.

@@ -33,9 +33,9 @@ type heldReply struct {
 	to chan<- Reply
 }
 
-// Invoke hands the game a game.Invocation in the next tick; the bytes are copied. The channel gets one Reply, once that
-// tick is released or the match has left. Its error is ErrOver if the match left before that tick. Errors are ErrSize,
-// ErrOver and ErrBusy. Any goroutine.
+// Invoke hands the game a game.Invocation in the next tick, or in a later one while refusals take much time; the bytes
+// are copied. The channel gets one Reply, once that tick is released or the match has left. Its error is ErrOver if the
+// match left before that tick. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Invoke(method string, argument []byte) (<-chan Reply, error) {
 	if len(method) > journal.MaxString || len(argument) > game.MaxCallData {
 		return nil, ErrSize
@@ -49,13 +49,88 @@ func (m *Match) Invoke(method string, argument []byte) (<-chan Reply, error) {
 	return reply, m.put(item{kind: itemInvoke, number: uint32(len(method)), data: data, reply: reply})
 }
 
-func (p *planner) invoke(it *item) {
+// maxWaitingCalls bounds the invocations and grants that wait behind refusals. One that would have to wait as well is
+// not handled, and Stats.InboxFull counts it.
+const maxWaitingCalls = 1024
+
+// method returns the name of an invocation's method.
+func (it *item) method() string {
+	if it.kind == itemGrant {
+		return game.GrantService
+	}
+	return string(it.data[:it.number])
+}
+
+// hasMethod reports whether one of some invocations has the method of another.
+func hasMethod(calls []item, it *item) bool {
+	name := it.method()
+	return slices.ContainsFunc(calls, func(other item) bool { return other.method() == name })
+}
+
+// call takes an invocation or a grant from the inbox. Those of one method keep their order.
+func (p *planner) call(it *item) {
+	switch {
+	case !hasMethod(p.waitingCalls, it) && p.takeCall(it):
+	case len(p.waitingCalls) < maxWaitingCalls:
+		p.waitingCalls = append(p.waitingCalls, *it)
+	default:
+		p.stats.InboxFull.Add(1)
+		it.reply <- Reply{Err: fmt.Errorf("%w: %d calls wait behind refusals of %s that had to be undone",
+			ErrNotInvoked, len(p.waitingCalls), p.waitingCalls[0].method())}
+	}
+}
+
+// takeWaitingCalls takes those that may run, up to the first that the record has no room for.
+func (p *planner) takeWaitingCalls() {
+	p.waitingCalls = slices.DeleteFunc(p.waitingCalls, func(it item) bool {
+		room := p.commandRoom()
+		if len(it.data) > room.delayedBytes {
+			room.delayed = 0
+		}
+		if room.delayed <= 0 || !p.takeCall(&it) {
+			return false
+		}
+		room.delayed, room.delayedBytes = room.delayed-1, room.delayedBytes-len(it.data)
+		return true
+	})
+}
+
+// takeCall reports false if the debt of the method has the call wait.
+func (p *planner) takeCall(it *item) bool {
+	w := p.waste
+	switch {
+	case w.hasDebtors() && (w.waits(w.method(it), 0) || w.waits(w.method(it), 1) && hasMethod(p.invokers, it)):
+		return false
+	case it.kind == itemGrant:
+		p.grant(it)
+	default:
+		p.invoke(it, it.number, it.data)
+	}
+	return true
+}
+
+// withCalls returns the record's events with only the first n invocations, or all if n is 0. See holdReplies for the
+// others.
+func (p *planner) withCalls(events []journal.Event, n int) []journal.Event {
+	if n == 0 || n >= len(p.invokers) {
+		return events
+	}
+	return slices.DeleteFunc(slices.Clone(events), func(e journal.Event) bool {
+		if e.Kind == journal.EventInvoke {
+			n--
+		}
+		return e.Kind == journal.EventInvoke && n < 0
+	})
+}
+
+// invoke adds the event for a call. Its data begins with so many bytes of the method's name.
+func (p *planner) invoke(it *item, name uint32, data []byte) {
 	if !p.core.head.Outbox {
 		it.reply <- Reply{Err: fmt.Errorf("%w: the match began while a node ran an older release", ErrNotInvoked)}
 		return
 	}
-	p.invokers = append(p.invokers, it.reply)
-	p.event(journal.Event{Kind: journal.EventInvoke, Number: it.number, Data: it.data})
+	p.invokers = append(p.invokers, *it)
+	p.event(journal.Event{Kind: journal.EventInvoke, Number: name, Data: data})
 }
 
 // noteInvocation applies a journal.EventInvoke.
@@ -107,12 +182,15 @@ func (c *Core) replyTo(index int) Reply {
 	return Reply{Err: fmt.Errorf("%w: %s", ErrNotInvoked, why)}
 }
 
-// holdReplies keeps the replies of the tick that was just applied until it is released.
+// holdReplies keeps the replies of the tick that was just applied until it is released. The calls that its record has
+// been left without go back to wait.
 func (m *Match) holdReplies() {
-	for i, to := range m.plan.invokers {
+	taken := len(m.core.cur.invocations)
+	m.plan.waitingCalls = slices.Insert(m.plan.waitingCalls, 0, m.plan.invokers[taken:]...)
+	for i, it := range m.plan.invokers[:taken] {
 		r := m.core.replyTo(i)
 		r.Tick = m.core.tick
-		m.replies = append(m.replies, heldReply{r, to})
+		m.replies = append(m.replies, heldReply{r, it.reply})
 	}
 	for key, i := range m.plan.offers {
 		if refusal := m.core.pending.Refusal(key); refusal != "" { // see refuseOffers
@@ -141,9 +219,10 @@ func (m *Match) failReplies() {
 	for _, r := range m.replies {
 		r.to <- Reply{Err: ErrUnreleased}
 	}
-	for _, to := range m.plan.invokers { // of the tick that failed
-		to <- Reply{Err: ErrOver}
+	for _, it := range append(m.plan.invokers, m.plan.waitingCalls...) { // the former are of a tick that has failed
+		it.reply <- Reply{Err: ErrOver}
 	}
+	m.plan.waitingCalls = nil
 	for _, r := range m.plan.decided {
 		r.to <- Reply{Err: ErrOver}
 	}

@@ -3,6 +3,7 @@ package loop
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
@@ -16,31 +17,121 @@ import (
 // errDoubted ends a run in which a refusal may have changed something.
 var errDoubted = errors.New("a refused request may have changed the match")
 
+// refusals is what the owner of a match remembers of them. Owned by the match's goroutine.
+type refusals struct {
+	expected uint32        // before this tick, images are taken at once, so that a harmless refusal costs no reload
+	reload   time.Duration // what a further run has last taken, without its Step
+
+	tick  uint32         // the last one that was tried
+	quota map[uint32]int // of that tick; see cause.Requests.Quota
+}
+
 // try is tryOnce for as many runs as the tick's refusals need.
 func (m *Match) try(rec *journal.Record) error {
 	c := m.core
 	if !c.has(behavior.UndoneRefusals) {
 		return m.tryOnce(rec)
 	}
-	requests, events := &c.causes.Requests, rec.Events
-	requests.Open(&m.before.rope, m.beforeWorld)
-	requests.NewLine = newLogLine
-	defer requests.Close()
-	if m.tested { // a restore would replace what the test's pointers refer to
-		requests.CheckEach()
+	q, r, events := &c.causes.Requests, &m.waste.refusals, rec.Events
+	m.openRequests(rec.Tick)
+	defer q.Close()
+	err := m.tryOnce(rec)
+	if len(r.quota) > 0 {
+		rec.Events = append(q.Events(c.head.Format), rec.Events...)
 	}
-	seated := func(player uint32) bool { return c.find(player) != nil }
-	for {
-		err := m.tryOnce(rec)
-		if !c.causes.Reconsider(seated) {
-			return err
-		}
+	imaging, reruns := time.Duration(q.Imaging), 0
+	var rerunning time.Duration
+	for ; c.causes.Reconsider(c.isSeated, imaging+rerunning > m.undoTime()); reruns++ {
+		q.Now = m.waste.nanoseconds
+		began := q.Now()
 		if err := m.restore(); err != nil {
 			return err
 		}
-		rec.Events = append(requests.Events(c.head.Format), events...)
+		rec.Events = append(q.Events(c.head.Format), m.plan.withCalls(events, q.Calls)...)
+		err = m.tryOnce(rec)
+		if q.Ended < began {
+			q.End()
+		}
+		r.reload = min(time.Duration(q.Ended-began), runawayTime) // the node may have been frozen
+		rerunning += r.reload
+	}
+	if expected := rec.Tick < r.expected; reruns > 0 || expected && q.Imaging > 0 {
+		m.cfg.Stats.Undoing.Add(int64(imaging + rerunning))
+		if expected || reruns > 1 { // the first refusal is undone without a look at what it has done
+			m.chargeRefusals(min(imaging, runawayTime) + rerunning)
+		}
+	}
+	if reruns > 0 || rec.Tick < r.expected && len(q.Acquitted) > 0 {
+		r.expected = rec.Tick + ticks(faultWindow, m.cfg.Hz)
+	}
+	return err
+}
+
+// undoTime returns how long a tick may spend on refusals before further requests wait.
+func (m *Match) undoTime() time.Duration { return m.interval() / 4 }
+
+// openRequests precedes the runs of a try.
+func (m *Match) openRequests(tick uint32) {
+	q, r := &m.core.causes.Requests, &m.waste.refusals
+	q.Open(&m.before.rope, m.beforeWorld)
+	q.NewLine = newLogLine
+	first := r.tick != tick // a search may follow, also for a state of which no image could be taken
+	if first {
+		r.tick, r.quota = tick, m.quotaOfKept()
+	}
+	q.Quota = r.quota
+	switch {
+	case m.tested: // a restore would replace what the test's pointers refer to
+		q.CheckEach()
+	case first && tick < r.expected:
+		q.Now = m.waste.nanoseconds
+		q.Expect(int64(max(m.undoTime(), r.reload)))
 	}
 }
+
+// quotaOfKept applies the debts to the commands that wait in the match, as the planner does to new ones.
+func (m *Match) quotaOfKept() (quota map[uint32]int) {
+	for _, e := range m.core.kept {
+		p := m.core.find(e.Player)
+		_, known := quota[e.Player]
+		if known || e.Kind != game.EventCommand || p == nil || !m.waste.delays(p.who.ID, 1) {
+			continue
+		}
+		if quota == nil {
+			quota = map[uint32]int{}
+		}
+		quota[e.Player] = 1
+		if m.waste.delays(p.who.ID, 0) {
+			quota[e.Player] = 0
+		}
+	}
+	return quota
+}
+
+// chargeRefusals divides a tick's time for refusals among those that it has undone, and floods of harmless ones.
+func (m *Match) chargeRefusals(took time.Duration) {
+	q, w := &m.core.causes.Requests, &m.waste
+	var payers []cause.ID
+	for _, r := range q.Undone() {
+		payers = append(payers, r.Event)
+	}
+	harmless := map[uint32]int{}
+	for _, id := range q.Acquitted {
+		if harmless[id.Player]++; harmless[id.Player] > freeCommands {
+			payers = append(payers, id)
+		}
+	}
+	for _, id := range payers {
+		share := took / time.Duration(len(payers))
+		if p, ok := m.core.presentOrLeaving(id.Player); ok {
+			w.debts.add(w.refuser(p.ID), share, w.now())
+		} else if id.Kind == cause.Method && int(id.Number) < len(m.plan.invokers) { // a Harness has none
+			w.debts.add(w.method(&m.plan.invokers[id.Number]), share, w.now())
+		}
+	}
+}
+
+func (c *Core) isSeated(player uint32) bool { return c.find(player) != nil }
 
 // Repeats reports whether the match will go back to before a Step, and run it again. A wrapper of a game may ask that
 // after the game's Step, which has then stopped halfway.

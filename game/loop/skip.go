@@ -52,6 +52,7 @@ func (c *Core) control(p *player, samples []game.Input) {
 // handEvents takes the skipped events out of those for the next Step. A player whose join is skipped is removed, and
 // the game gets none of their events.
 func (c *Core) handEvents() {
+	c.causes.Pace(c.cur.events, c.isSeated)
 	var unjoined []uint32
 	if c.causes.SkipsAny() {
 		unjoined = c.refuseOffers()

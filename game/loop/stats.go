@@ -18,6 +18,7 @@ type Stats struct {
 	Unjoined atomic.Uint64 // players who were not admitted, because their join panicked or could not be saved
 
 	FailedSteps atomic.Uint64 // Steps that were undone
+	Undoing     atomic.Int64  // nanoseconds spent on finding out what refusals have changed, and on undoing that
 
 	Notices noticeCounts // by the Kind of a Notice
 	Topics  TopicStats

@@ -15,6 +15,8 @@ import (
 // The CPU time of a player's commands, input and knocks, which only a game in TypeScript reports, is a debt of that
 // player in all matches of the process. Only the owner of a match keeps it. What follows from it is in the records: a
 // command comes later or is dropped, or a player is removed or does not join.
+//
+// The time for undoing refusals, in any language, is a separate debt of their player or method. It only delays.
 
 const (
 	// A handler may take so long without adding to a debt. Input runs in every tick, whatever its player does.
@@ -31,37 +33,44 @@ const (
 	repayFactor = 10 // a debt takes so many times its length to be repaid
 )
 
+// A debtor is an account in debts.
+type debtor struct {
+	player, method string // one of them is set
+	match          string // empty if the account is the same in all matches
+	refusals       bool
+}
+
 // debts has the players who have wasted time of late. Safe for concurrent use.
 type debts struct {
 	some atomic.Bool // repaid is not empty
 
 	mu     sync.Mutex           // guards the following
-	repaid map[string]time.Time // by waste.debtor, when
+	repaid map[debtor]time.Time // when
 	sweep  time.Time            // when those that have passed are deleted next
 }
 
 // of returns the debt of a player.
-func (d *debts) of(id string, now time.Time) time.Duration {
+func (d *debts) of(id debtor, now time.Time) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.ofLocked(id, now)
 }
 
-func (d *debts) ofLocked(id string, now time.Time) time.Duration {
+func (d *debts) ofLocked(id debtor, now time.Time) time.Duration {
 	if now.After(d.sweep) {
-		maps.DeleteFunc(d.repaid, func(_ string, at time.Time) bool { return now.After(at) })
+		maps.DeleteFunc(d.repaid, func(_ debtor, at time.Time) bool { return now.After(at) })
 		d.sweep = now.Add(faultWindow)
 		d.some.Store(len(d.repaid) > 0)
 	}
 	return max(0, d.repaid[id].Sub(now)/repayFactor)
 }
 
-func (d *debts) add(id string, wasted time.Duration, now time.Time) {
+func (d *debts) add(id debtor, wasted time.Duration, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	debt := min(d.ofLocked(id, now)+wasted, cappedAt)
 	if d.repaid == nil {
-		d.repaid = map[string]time.Time{}
+		d.repaid = map[debtor]time.Time{}
 	}
 	d.repaid[id] = now.Add(repayFactor * debt)
 	d.some.Store(true)
@@ -72,8 +81,13 @@ type waste struct {
 	debts *debts
 	match string // its id
 	now   func() time.Time
+	began time.Time
 	tick  map[cause.ID]time.Duration // the most that an event has wasted in any run of this tick
+
+	refusals refusals
 }
+
+func (w *waste) nanoseconds() int64 { return int64(w.now().Sub(w.began)) }
 
 // trackWaste is called before the first tick. A match without a Governor may be stepped at any speed.
 func (m *Match) trackWaste() {
@@ -83,25 +97,46 @@ func (m *Match) trackWaste() {
 		now := func() time.Time { return m.began.Add(time.Duration(m.core.tick) * m.interval()) }
 		m.waste = waste{debts: new(debts), now: now}
 	}
+	m.waste.began = m.began
 	m.plan.waste, m.core.causes.Spend = &m.waste, m.spend
 }
 
 // debtor returns who owes the time of a player. The ids of bots repeat from match to match.
-func (w *waste) debtor(id string) string {
+func (w *waste) debtor(id string) debtor {
 	if IsStandIn(id) {
-		return id + " in " + w.match
+		return debtor{player: id, match: w.match}
 	}
-	return id
+	return debtor{player: id}
+}
+
+// refuser returns who owes the time of a player's refusals.
+func (w *waste) refuser(id string) debtor {
+	d := w.debtor(id)
+	d.refusals = true
+	return d
+}
+
+// method returns who owes that of an invocation. All grants count as one method.
+func (w *waste) method(it *item) debtor {
+	return debtor{method: it.method(), match: w.match, refusals: true}
 }
 
 func (w *waste) debt(id string) time.Duration { return w.debts.of(w.debtor(id), w.now()) }
 
-// holds reports whether a player's next command has to wait, when the record has taken so many.
+func (w *waste) hasDebtors() bool { return w != nil && w.debts.some.Load() }
+
+// holds is delays for the time of the player's handlers alone.
 func (w *waste) holds(id string, taken int) bool {
-	if w == nil || !w.debts.some.Load() {
-		return false
-	}
-	debt := w.debt(id)
+	return w.hasDebtors() && w.waits(w.debtor(id), taken)
+}
+
+// delays reports whether a player's next command has to wait, when the record has taken so many.
+func (w *waste) delays(id string, taken int) bool {
+	return w.hasDebtors() && (w.waits(w.debtor(id), taken) || w.waits(w.refuser(id), taken))
+}
+
+func (w *waste) waits(d debtor, taken int) bool {
+	debt := w.debts.of(d, w.now())
 	return debt >= heldDebt || debt >= pacedDebt && taken > 0
 }
 

@@ -37,7 +37,7 @@ func releaseImage(image *rope.Rope) {
 func (m *match) takeImage() *rope.Rope {
 	image := images.Get().(*rope.Rope)
 	image.Bytes = image.Bytes[:0]
-	m.SaveRope(image)
+	m.recorder().Requests.Image(func() { m.SaveRope(image) })
 	return image
 }
 
@@ -181,8 +181,9 @@ func (m *match) noteChange() {
 func (m *match) endRequests() bool {
 	m.judgeRefusals()
 	m.noteChange()
-	if tracker := m.recorder(); tracker != nil && tracker.Requests.Doubted() {
-		m.requests.abandoned = true
+	if tracker := m.recorder(); tracker != nil {
+		tracker.Requests.End()
+		m.requests.abandoned = m.requests.abandoned || tracker.Requests.Doubted()
 	}
 	return !m.requests.abandoned
 }

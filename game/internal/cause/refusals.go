@@ -2,6 +2,7 @@ package cause
 
 import (
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/overtime-server/overtime/game"
@@ -16,9 +17,9 @@ import (
 // Finding out takes an image of the state before and after the handler, which a tick without refusals must not pay for.
 // So the first run takes them only after refusals that nothing has preceded. If that leaves doubt, the next run takes
 // them around the refusals, and if need be a third one around each request. A run that will not stand stops
-// before Step.
+// before Step. Each further run reloads the game, so a host that expects refusals has the first one take the images.
 
-// maxUndone is how many commands a tick undoes before the remaining ones wait for the next.
+// maxUndone is how many requests a tick undoes before the remaining ones wait for the next.
 const maxUndone = 8
 
 // maxImaged is how many bytes of images a run spends on single refusals. It checks the remaining ones of a series
@@ -52,6 +53,16 @@ const (
 type Requests struct {
 	// NewLine, which the host sets after Open, returns a line that later changes of the state do not alter.
 	NewLine func(message string, args []any) LogLine
+	// Now, which the host may set at any time, is a clock in nanoseconds.
+	Now func() int64
+	// Quota, which the host may set after Open, says how many commands of some players run; see Tracker.Pace.
+	Quota map[uint32]int
+
+	// These are for the host, and cover all runs.
+	Imaging   int64 // the time that images have taken, by Now
+	Ended     int64 // when a run has last passed its requests, likewise
+	Acquitted []ID  // refusals that have changed nothing
+	Calls     int   // unless it is 0, the invocations after so many wait
 
 	// Of one run.
 	count    uint32
@@ -65,6 +76,7 @@ type Requests struct {
 	before    *rope.Rope
 	worldAt   int
 	scrutiny  scrutiny
+	budget    int64    // see Expect; 0 if the scrutiny has another reason
 	refused   []uint32 // the suspects of the first run
 	harmless  []uint32 // suspects that have changed nothing
 	settled   uint32   // the last request that is known to be harmless or undone
@@ -79,12 +91,33 @@ func (q *Requests) Open(before *rope.Rope, worldAt int) {
 }
 
 // CheckEach spends images in order to save runs: only a refusal that has changed something then costs another one.
-func (q *Requests) CheckEach() { q.scrutiny = everyRequest }
+func (q *Requests) CheckEach() { q.scrutiny, q.budget = everyRequest, 0 }
+
+// Expect is CheckEach until the images have taken so many nanoseconds.
+func (q *Requests) Expect(budget int64) { q.scrutiny, q.budget = everyRequest, budget }
+
+// Image runs a function that takes one.
+func (q *Requests) Image(take func()) {
+	began := q.now()
+	take()
+	q.Imaging += q.now() - began
+}
+
+// End follows the last request of a run.
+func (q *Requests) End() { q.Ended = q.now() }
+
+func (q *Requests) now() int64 {
+	if q.Now == nil {
+		return 0
+	}
+	return q.Now()
+}
 
 // Close ends them.
 func (q *Requests) Close() {
 	q.open = false
 	q.undone = nil
+	q.Now, q.Quota = nil, nil
 	q.doubted = false
 }
 
@@ -103,6 +136,9 @@ func (q *Requests) IsInitial(image *rope.Rope) bool { return q.before.HasTail(q.
 // Next numbers a request. If that is undone, it returns what takes the place of its handler.
 func (q *Requests) Next() (number uint32, undone *RefusedRequest) {
 	q.count++
+	if q.budget > 0 && q.Imaging > q.budget && !q.doubted { // so there is no suspect
+		q.scrutiny, q.budget = noRequest, 0
+	}
 	for _, list := range [...][]RefusedRequest{q.undone, q.recorded} {
 		for i := range list {
 			if list[i].Number == q.count {
@@ -141,6 +177,7 @@ func (q *Requests) Suspect(r RefusedRequest) bool {
 func (q *Requests) Acquit() {
 	for _, r := range q.suspects {
 		q.harmless, q.settled = append(q.harmless, r.Number), r.Number
+		q.Acquitted = append(q.Acquitted, r.Event)
 	}
 	q.suspects = q.suspects[:0]
 }
@@ -152,8 +189,9 @@ func (q *Requests) Doubt() { q.doubted = true }
 func (q *Requests) Doubted() bool { return q.doubted }
 
 // Reconsider follows a run, even one that has panicked, and reports whether the tick has to run again. The record must
-// then begin with Requests.Events. seated tells who is still there at the end of the tick.
-func (t *Tracker) Reconsider(seated func(player uint32) bool) bool {
+// then begin with Requests.Events. seated tells who is still there at the end of the tick. late says that the tick has
+// no time to undo much more.
+func (t *Tracker) Reconsider(seated func(player uint32) bool, late bool) bool {
 	q := &t.Requests
 	switch {
 	case len(q.suspects) == 0:
@@ -161,7 +199,9 @@ func (t *Tracker) Reconsider(seated func(player uint32) bool) bool {
 	case len(q.suspects) == 1 || q.scrutiny == everyRequest: // nothing doubtful has preceded the first
 		first := q.suspects[0]
 		q.undone, q.settled = append(q.undone, first), first.Number
-		q.postpone(t.handed[Events], first.Event, seated)
+		if late || len(q.undone) >= maxUndone {
+			q.postpone(t.handed[Events], first.Event, seated)
+		}
 	case q.scrutiny == noRequest:
 		q.scrutiny = formerRefusal
 		for _, r := range q.suspects {
@@ -173,11 +213,14 @@ func (t *Tracker) Reconsider(seated func(player uint32) bool) bool {
 	return true
 }
 
-// postpone has the commands after an event wait, once enough are undone. Those of a player who leaves cannot. They run
-// up to the first that is undone, and the rest is dropped.
+// postpone has the commands after a command wait, or the invocations after an invocation. The commands of a player who
+// leaves cannot. They run up to the first that is undone, and the rest is dropped.
 func (q *Requests) postpone(events []ID, last ID, seated func(uint32) bool) {
+	if last.Kind == Method {
+		q.Calls = int(last.Number) + 1
+	}
 	at := slices.Index(events, last)
-	if at < 0 || len(q.undone) < maxUndone {
+	if at < 0 {
 		return
 	}
 	for _, id := range events[at+1:] {
@@ -186,6 +229,32 @@ func (q *Requests) postpone(events []ID, last ID, seated func(uint32) bool) {
 		}
 	}
 }
+
+// Pace postpones the commands beyond Requests.Quota among the events of a Step. Only the first call after Open does, so
+// that all runs number their requests alike. The record must then begin with Requests.Events.
+func (t *Tracker) Pace(events []game.Event, seated func(player uint32) bool) {
+	q := &t.Requests
+	if len(q.Quota) == 0 {
+		return
+	}
+	left := maps.Clone(q.Quota)
+	q.Quota = nil
+	for i := range events {
+		id := OfEvent(&events[i], i)
+		n, paced := left[id.Player]
+		switch {
+		case id.Kind != Command || !paced || !seated(id.Player):
+		case n > 0:
+			left[id.Player]--
+		default:
+			q.postponed = append(q.postponed, id)
+			t.Decline(id, Postponed.For(0))
+		}
+	}
+}
+
+// Undone returns the requests that the runs so far have found to undo.
+func (q *Requests) Undone() []RefusedRequest { return q.undone }
 
 // Refuses reports whether the record undoes a command of a player.
 func (q *Requests) Refuses(player uint32) bool { return hasPlayer(q.recorded, player) }

@@ -88,6 +88,7 @@ var (
 	mRefusedI = counter("inputs_refused_total", "Input samples and other player items that were dropped.",
 		"game", "reason")
 	mCommands = counter("commands_total", "Commands applied.", "game")
+	mUndoing  = counter("undo_seconds_total", "Time spent on checking and undoing refusals.", "game")
 	mLostMsgs = counter("reliable_messages_lost_total", "Reliable messages dropped to make room for newer ones.",
 		"game")
 	mGameErrs = counter("game_errors_total", "Failures in game logic, by game.", "game", "kind")
@@ -208,6 +209,7 @@ func (p putter) game(game string, s *loop.Stats) {
 	p.count(mRefusedI, &s.InboxFull, game, "inbox_full")
 	p.count(mRefusedI, &s.Stale, game, "stale")
 	p.count(mCommands, &s.Commands, game)
+	p.value(mUndoing, float64(s.Undoing.Load())/1e9, game)
 	p.count(mLostMsgs, &s.Messages, game)
 	p.count(mGameErrs, &s.Panics, game, "panic")
 	p.count(mGameErrs, &s.FailedSteps, game, "step_failed")

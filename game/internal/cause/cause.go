@@ -150,6 +150,8 @@ type Tracker struct {
 
 	// Spend, which may be nil, is told the CPU time of a player's event in a new record. It may panic to fail the tick.
 	Spend func(id ID, nanoseconds int64)
+	// Withdrawn, which may be nil, reports whether an event of a new record has had to be stopped in another match.
+	Withdrawn func(id ID) bool
 	// Tenant is what a game in another language keeps for as long as the match is in this process. It is no state.
 	Tenant any
 

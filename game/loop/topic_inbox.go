@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/cause"
 	"github.com/overtime-server/overtime/game/journal"
 )
 
@@ -22,6 +23,8 @@ type topicInbox struct {
 	heard   map[game.TopicKey]*keyShare
 	topics  map[string]*share // of all that have been heard, which are among game.Def.Topics
 	waiting []waitingDelivery // oldest first
+
+	taken []*Delivery // by the last record that could have any; owned by the match's goroutine
 }
 
 // A share is how much of an inbox a key or a topic is using, by weight.
@@ -104,8 +107,10 @@ func (b *topicInbox) put(d *Delivery) error {
 func (b *topicInbox) take(rec *journal.Record, quota, room int) (dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	clear(b.taken)
+	b.taken = b.taken[:0]
 	b.waiting = slices.DeleteFunc(b.waiting, func(d waitingDelivery) bool {
-		if rec.Tick < d.of.topic.suspended {
+		if rec.Tick < d.of.topic.suspended || d.withdrawn.Load() {
 			d.of.take(d.weight)
 			d.of.topic.take(d.weight)
 			dropped++
@@ -117,10 +122,15 @@ func (b *topicInbox) take(rec *journal.Record, quota, room int) (dropped int) {
 		room--
 		d.of.take(d.weight)
 		d.of.topic.take(d.weight)
-		rec.Events = append(rec.Events, d.event())
+		rec.Events, b.taken = append(rec.Events, d.event()), append(b.taken, d.Delivery)
 		return true
 	})
 	return dropped
+}
+
+// isWithdrawn is cause.Tracker.Withdrawn.
+func (b *topicInbox) isWithdrawn(id cause.ID) bool {
+	return id.Kind == cause.Delivery && b.taken[id.Number].withdrawn.Load()
 }
 
 // suspend drops the deliveries of a topic that has been heard, up to a tick.

@@ -104,6 +104,7 @@ func (m *Match) hear(asked []game.TopicKey) {
 	}
 	t.heard = keys
 	t.inbox.hear(keys)
+	m.core.causes.Withdrawn = t.inbox.isWithdrawn
 	if m.cfg.Hear != nil {
 		m.cfg.Hear(m, keys)
 	}
@@ -193,11 +194,12 @@ func (m *Match) paceDeliveries(took time.Duration) {
 	}
 }
 
-// runawayDeliveries returns what to skip for a runaway. Each stalls the match, so if another follows soon, its
-// topic loses all deliveries for a faultWindow.
+// runawayDeliveries returns what to skip for a runaway. Each stalls the match, so the node's other matches drop
+// it, and if another follows soon, its topic loses all deliveries for a faultWindow.
 func (m *Match) runawayDeliveries(id cause.ID) []cause.ID {
 	t, c := &m.topics, m.core
 	topic, window := c.cur.topics.deliveries[id.Number].Topic, ticks(faultWindow, m.cfg.Hz)
+	t.inbox.taken[id.Number].withdrawn.Store(true)
 	if t.runaways == nil {
 		t.runaways = map[string]runaway{}
 	}

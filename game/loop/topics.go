@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/internal/behavior"
@@ -83,12 +84,14 @@ func checkPublication(p *game.Publication) (topicRefusal, error) {
 	return 0, nil
 }
 
-// A Delivery is a publication in the form in which matches journal it. It never changes, so any number of matches and
-// goroutines may share it.
+// A Delivery is a publication in the form in which matches journal it. Any number of matches and goroutines may share
+// it. Once its handler has had to be stopped in one of those matches, the others drop it.
 type Delivery struct {
 	key    game.TopicKey
 	weight int
 	data   []byte // of its journal.EventDelivery
+
+	withdrawn atomic.Bool
 }
 
 // NewDelivery checks and copies a publication. The error names the cause, and wraps game.ErrCallRefused.

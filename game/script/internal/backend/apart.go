@@ -137,7 +137,7 @@ func (s *Supervisor) attempt(ctx context.Context, c *call) (json.RawMessage, err
 	// While the main process ends too, the cause may be in all of them, such as a database that has gone.
 	proven := !inMain && p.end.calls == 1 && s.health.mainEnds == before && !s.main.exited()
 	switch {
-	case proven && !p.end.signaled:
+	case proven && !p.end.outside:
 		c.blame = maxBlame
 	case proven, takesTurn && p.end.running == 1:
 		c.blame++

@@ -14,6 +14,10 @@ import (
 const (
 	checkEvery = 250 * time.Millisecond // see beatEvery in js/node/backend.ts
 
+	// loopTime is the CPU time from which a silent process has been busy, and has not been frozen or short of it.
+	loopTime = silentAfter * checkEvery / 2
+
+	heardWithin  = 2   // checks since a message, up to which a process runs
 	silentAfter  = 40  // checks without a message, after which a process is killed
 	overdueAfter = 40  // checks after its abort, from which a call counts as one that never returns
 	slowAfter    = 240 // checks after its start, from which a call is a problem

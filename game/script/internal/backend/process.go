@@ -45,9 +45,10 @@ type message struct {
 
 	Question *question // likewise
 
-	Beat     bool // the event loop runs; likewise
-	Debugged bool // with Beat: a debugger may stop it for any time
-	Overdue  int  // with Beat: the routes that still run long after their signal was aborted
+	CPU      float64 // with Beat or id 0: the ms of CPU time that the process has used
+	Beat     bool    // the event loop runs; likewise
+	Debugged bool    // with Beat: a debugger may stop it for any time
+	Overdue  int     // with Beat: the routes that still run long after their signal was aborted
 }
 
 func (m message) outcome() (json.RawMessage, error) {
@@ -71,7 +72,8 @@ type ending struct {
 	cause     string
 	expected  bool     // it was stopped, or had not loaded server.ts
 	stalled   bool     // it was killed, because it or its calls stood still
-	signaled  bool     // by a signal that may have come from outside
+	silent    bool     // it was killed, because it sent nothing
+	outside   bool     // the cause may lie there: a signal, or the lack of CPU time
 	functions []string // that may have caused it, that of the oldest call first
 	calls     uint64   // that it has ever had
 	running   int      // those of them that had not returned
@@ -105,11 +107,12 @@ type process struct {
 	lastID   uint64
 	loaded   bool
 	debugged bool
-	overdue  int    // see message
-	checks   int    // since it has loaded, unless it is debugged
-	silent   int    // those since its last message
-	end      ending // does not change once run has returned
-	gone     bool   // it has
+	overdue  int           // see message
+	cpu      time.Duration // likewise
+	checks   int           // at which it has been heard lately, unless it is debugged
+	silent   int           // checks since its last message, likewise
+	end      ending        // does not change once run has returned
+	gone     bool          // it has
 }
 
 // startProcess returns a process for which the caller must call run, and then close done.
@@ -203,7 +206,11 @@ func (p *process) run(ask func(*question)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	e, state := &p.end, p.cmd.ProcessState
-	e.signaled, e.expected = e.cause == "" && !state.Exited(), e.expected || !p.loaded
+	e.outside, e.expected = e.cause == "" && !state.Exited(), e.expected || !p.loaded
+	if used := max(0, state.UserTime()+state.SystemTime()-p.cpu); e.silent && used < loopTime {
+		e.outside = true
+		e.cause += fmt.Sprintf(", in which it has had only %v of CPU time", used.Round(time.Millisecond))
+	}
 	e.cause = cmp.Or(e.cause, state.String())
 	e.calls, e.running = p.lastID, len(p.waiting)
 	if e.functions == nil {
@@ -222,7 +229,10 @@ func (p *process) check() (heard bool) {
 	p.mu.Lock()
 	overdue := map[string]int{Handler: p.overdue}
 	if p.loaded && !p.debugged {
-		p.checks, p.silent = p.checks+1, p.silent+1
+		p.silent++
+		if p.silent <= heardWithin { // a process that does not run cannot end its calls
+			p.checks++
+		}
 	}
 	for _, w := range p.waiting {
 		if p.overdueLocked(w) {
@@ -240,18 +250,18 @@ func (p *process) check() (heard bool) {
 				overdueAfter*checkEvery, count), []string{function})
 		}
 	}
-	return silent <= 2
+	return silent <= heardWithin
 }
 
 func (p *process) overdueLocked(w *waiter) bool {
 	return w.aborted && p.checks-w.abortedAt >= overdueAfter
 }
 
-// giveUp kills a process that has stalled. Without functions, all that have calls may be the cause.
+// giveUp kills a process that has stalled. Without functions, it is silent, and all that have calls may be the cause.
 func (p *process) giveUp(cause string, functions []string) {
 	p.mu.Lock()
 	if !p.gone && !p.end.stalled {
-		p.end.stalled = true
+		p.end.stalled, p.end.silent = true, functions == nil
 		p.end.cause, p.end.functions = cause, functions
 	}
 	p.mu.Unlock()
@@ -288,7 +298,7 @@ func (p *process) receive(text []byte, ask func(*question)) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.silent = 0
+	p.silent, p.cpu = 0, max(p.cpu, time.Duration(m.CPU*float64(time.Millisecond)))
 	switch w := p.waiting[m.ID]; {
 	case m.Fatal:
 		p.end.cause = cmp.Or(p.end.cause, m.Stray)

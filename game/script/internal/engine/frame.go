@@ -40,7 +40,7 @@ const (
 	kindQuestion                 // likewise
 	kindRunning                  // a request with flagAnnounce begins
 	kindStuck                    // the session's request has used stallAfter of CPU time, or as much again
-	kindLooping                  // it has used up its CPU time, and the engine exits; value: the call
+	kindLooping                  // it has used up its CPU time, and the engine exits; value: the call; body: the lines
 	kindBloated                  // likewise its memory
 	kindMemory                   // value: the engine's resident KiB
 )

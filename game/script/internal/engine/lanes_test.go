@@ -10,6 +10,7 @@ import (
 type setup string
 
 func (setup) PlayerIDs() []string { return nil }
+func (setup) Withdrawn() bool     { return false }
 func (s setup) Settings() []byte  { return []byte(s) }
 
 // fullPool returns a pool that lacks the memory for a fourth engine, and spreads sessions over the three that it has.

@@ -103,14 +103,17 @@ func startProcess(pool *Pool, b *Blank) (_ *process, _ []byte, err error) {
 		p.memory.Store(p.loaded)
 		return p, body, nil
 	}
-	exit := p.end()
+	exit, at := p.end(), ""
+	if len(body) > 0 {
+		at = string(body) + ": "
+	}
 	switch h.kind {
 	case kindUnfit:
 		return nil, nil, cmp.Or(err, errors.New(string(body)))
 	case kindLooping:
-		return nil, nil, errors.New("the code at the top level of the game's modules does not end")
+		return nil, nil, errors.New(at + "the code at the top level of the game's modules does not end")
 	case kindBloated:
-		return nil, nil, errors.New("the code at the top level of the game's modules has used too much memory")
+		return nil, nil, errors.New(at + "the code at the top level of the game's modules has used too much memory")
 	}
 	return nil, nil, fmt.Errorf("the engine has not loaded the game: %v", exit)
 }

@@ -25,6 +25,7 @@ const unknownCall = -2
 type Runaway struct {
 	call int
 	what string
+	at   string
 }
 
 func (e *Runaway) Error() string { return "the game logic " + e.what }
@@ -32,6 +33,9 @@ func (e *Runaway) Error() string { return "the game logic " + e.what }
 // Culprit returns the call that was running, as the game's runtime counts them. It is -1 while a state was being
 // copied, and -2 if it is unknown. what is like "has used too much memory".
 func (e *Runaway) Culprit() (call int, what string) { return e.call, e.what }
+
+// Position returns the author's lines that were running, innermost first, or "" if they are not known.
+func (e *Runaway) Position() string { return e.at }
 
 var errUnrepeatable = errors.New("the game logic has taken another course on another engine: it is not deterministic")
 
@@ -128,6 +132,10 @@ func (s *Session) exchange(h header, body []byte, now time.Duration) (_ []byte, 
 		if s.engine == nil && !s.attach(now) {
 			return nil, false, ErrClosed
 		}
+		if s.sent == 0 && s.party.Withdrawn() { // perhaps while it has waited for this engine
+			s.last, s.ranAway = true, s.stalls
+			return nil, false, &Runaway{call: unknownCall, what: "has been stopped for this event in another match"}
+		}
 		if s.worked >= stallAfter || s.questions >= manyQuestions && now-s.requested >= stallAfter {
 			s.stall()
 		}
@@ -220,14 +228,17 @@ func (s *Session) advance(now time.Duration) error {
 	r := <-s.replies
 	for ; !r.lost && r.kind == kindStuck; r = <-s.replies {
 		s.stall()
+		if s.party.Withdrawn() {
+			s.engine.dismiss()
+		}
 	}
 	switch {
 	case r.lost:
 		return s.move(r)
 	case r.kind == kindLooping:
-		return s.runaway(int(int32(r.value)), "does not return")
+		return s.runaway(int(int32(r.value)), "does not return", string(s.body))
 	case r.kind == kindBloated:
-		return s.runaway(int(int32(r.value)), "has used too much memory")
+		return s.runaway(int(int32(r.value)), "has used too much memory", string(s.body))
 	}
 	worked := time.Duration(r.value) * time.Microsecond
 	if s.engine != s.tenant.engine {
@@ -262,13 +273,13 @@ func (s *Session) move(why reply) error {
 		s.crashes++
 	}
 	if s.crashes == maxCrashes {
-		return s.runaway(unknownCall, "makes Node.js hang or crash")
+		return s.runaway(unknownCall, "makes Node.js hang or crash", "")
 	}
 	return nil
 }
 
-func (s *Session) runaway(call int, what string) error {
+func (s *Session) runaway(call int, what, at string) error {
 	s.pool.Stats.Runaways.Add(1)
 	s.ranAway = true
-	return &Runaway{call, what}
+	return &Runaway{call, what, at}
 }

@@ -37,6 +37,8 @@ type Party interface {
 	PlayerIDs() []string
 	// Settings is not empty for a session that sets up a match. Sessions with equal bytes are expected to cost the same.
 	Settings() []byte
+	// Withdrawn reports whether the event of the request has had to be stopped elsewhere. The request then fails.
+	Withdrawn() bool
 }
 
 // NewTenant returns a tenant that counts as cheap.

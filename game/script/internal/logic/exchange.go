@@ -1,6 +1,7 @@
 package logic
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
@@ -64,6 +65,12 @@ func (x *exchange) PlayerIDs() []string { return x.party }
 
 // Settings implements Party.
 func (x *exchange) Settings() []byte { return x.settings }
+
+// Withdrawn implements Party.
+func (x *exchange) Withdrawn() bool {
+	tracker := x.spender()
+	return tracker != nil && tracker.Withdrawn != nil && tracker.Withdrawn(tracker.Current)
+}
 
 // begin begins a part of the request.
 func (x *exchange) begin(op uint8) *copying.Writer {
@@ -157,12 +164,13 @@ func (x *exchange) failure(err error) *dynamic.Failure {
 	}
 	if i < 0 || i >= len(x.calls) {
 		x.blame(-1)
-		return &dynamic.Failure{Text: err.Error(), Runaway: true}
+		return &dynamic.Failure{Text: err.Error(), At: runaway.Position(), Runaway: true}
 	}
 	x.blame(i)
 	x.spendOnSeat(i, timeLimit)
 	h := &x.Handlers[x.calls[i].handler]
-	return &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, At: positionOf(h), Runaway: true}
+	at := cmp.Or(runaway.Position(), positionOf(h))
+	return &dynamic.Failure{Text: "the handler " + h.Title() + " " + what, At: at, Runaway: true}
 }
 
 // positionOf returns where a handler is declared, or "".

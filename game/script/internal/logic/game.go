@@ -37,6 +37,7 @@ type Tenant func(Party) Session
 type Party interface {
 	PlayerIDs() []string
 	Settings() []byte
+	Withdrawn() bool
 }
 
 // A Runaway is the error of a Session whose request had to be stopped.
@@ -45,6 +46,8 @@ type Runaway interface {
 	// Culprit returns the index of the call within the request, or a negative number, and what it has done.
 	// The number is progressCopying if no handler was running.
 	Culprit() (call int, what string)
+	// Position returns the lines that were running, innermost first, or "" if they are not known.
+	Position() string
 }
 
 // program is what the matches of a game share. It does not change.

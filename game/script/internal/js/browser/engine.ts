@@ -4,6 +4,7 @@ import type { Game } from '../game/rules.ts';
 import { Reader, Writer } from '../runtime/buffer.ts';
 import type { Linker } from '../runtime/codec.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
+import { textOfThrown } from '../runtime/thrown.ts';
 import { current } from './load.ts';
 import { PrivateError, whilePredicting } from './private.ts';
 import { LazyProgram } from './state.ts';
@@ -50,11 +51,7 @@ class Engine implements Host {
 
   explain(thrown: unknown): [text: string, at: string] {
     if (thrown instanceof PrivateError) return [`${thrown.message}; ${whilePredicting}`, ''];
-    try {
-      return [String(thrown), ''];
-    } catch {
-      return ['an exception without a text', ''];
-    }
+    return [textOfThrown(thrown), ''];
   }
 
   worked(): number {

@@ -6,6 +6,7 @@ import type { Linker } from '../runtime/codec.ts';
 import { Program } from '../runtime/declare.ts';
 import type { Wrapped } from '../runtime/globals.ts';
 import { type Host, Runtime, type Session } from '../runtime/runtime.ts';
+import { textOfThrown } from '../runtime/thrown.ts';
 import { current, scope } from './load.ts';
 
 /** Returns the answer to a session's question, or nothing if the tick has been given up. */
@@ -37,11 +38,7 @@ class Engine implements Host {
   }
 
   explain(thrown: unknown): [text: string, at: string] {
-    try {
-      return [String(thrown), ''];
-    } catch {
-      return ['an exception without a text', ''];
-    }
+    return [textOfThrown(thrown), ''];
   }
 
   worked(): number {

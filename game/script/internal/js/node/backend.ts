@@ -5,9 +5,11 @@ import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isMainThread, workerData } from 'node:worker_threads';
 import { DeclarationError } from '../runtime/declare.ts';
+import { textOfThrown } from '../runtime/thrown.ts';
 import type { Server } from '../server/index.ts';
 import { type Answer, type Link, refusalOf } from '../server/link.ts';
 import { type Channel, openChannel, startThread, writeAll } from './channel.ts';
+import { cpuTime } from './clock.ts';
 import { copierOf } from './copier.ts';
 import { withoutStaleHeaders } from './encodings.ts';
 import { type Callable, declare } from './functions.ts';
@@ -60,16 +62,10 @@ function sendTo(output: number, message: object): void {
 
 /** Returns the text of an exception after its stack. If that lacks the author's lines, those of `site` follow. */
 function explain(source: Source, thrown: unknown, site?: Error): string {
-  let text: string;
-  try {
-    text = thrown instanceof DeclarationError ? thrown.message : String(thrown);
-    if (thrown instanceof Error && thrown.cause instanceof Error) text += ` (${thrown.cause})`;
-  } catch {
-    text = 'an exception without a text';
-  }
+  const text = thrown instanceof DeclarationError ? thrown.message : textOfThrown(thrown);
   const declared = source.positions(thrown).length > 0 ? [] : source.positions(site);
   const at = traceOf([...source.frames(thrown), ...declared]);
-  return `${at || 'server.ts'}: ${text.slice(0, 2000)}`;
+  return `${at || 'server.ts'}: ${text}`;
 }
 
 function main({ input, output }: Channel): void {
@@ -94,8 +90,9 @@ function main({ input, output }: Channel): void {
       functions = found;
       const server = exported as Server;
       const routes = server.config.handler && new Listener(server, secret, questions, link.report);
-      send({ value, port: await routes?.listen() });
-      const beat = () => send({ beat: true, debugged: debuggerURL() !== undefined, overdue: routes?.overdue() });
+      send({ value, cpu: cpuTime(), port: await routes?.listen() });
+      const beat = () =>
+        send({ beat: true, cpu: cpuTime(), debugged: debuggerURL() !== undefined, overdue: routes?.overdue() });
       setInterval(beat, beatEvery);
     } catch (thrown) {
       send({ thrown: explain(source, thrown) });

@@ -39,6 +39,8 @@ export function writeAll(output: number, bytes: Uint8Array, length: number): voi
 }
 
 /** Runs this program in another thread, which does not keep the process alive. */
-export function startThread(options: WorkerOptions): void {
-  new Worker(`(${overtimeProgram})(require);`, { ...options, eval: true }).unref();
+export function startThread(options: WorkerOptions): Worker {
+  const thread = new Worker(`(${overtimeProgram})(require);`, { ...options, eval: true });
+  thread.unref();
+  return thread;
 }

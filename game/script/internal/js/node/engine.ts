@@ -86,7 +86,7 @@ class Engine implements Host {
     this.answered += frame.value / 1000;
     // The watchdog sees neither the node's time, nor much of a request that does little but ask.
     if (!this.abandoned && this.replied + this.answered >= this.deadline) {
-      this.out.send(this.running, Kind.Looping, this.progress[Slot.Call]!);
+      this.out.send(this.running, Kind.Looping, this.progress[Slot.Call]!, traceOf(this.source.frames(new Error())));
       exit();
     }
     this.out.begin();
@@ -176,11 +176,13 @@ async function main(channel: Channel): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
   const progress = new Int32Array(new SharedArrayBuffer(4 * Slot.Count));
   const outlet = { pipe: channel.output, lock: new Int32Array(new SharedArrayBuffer(4)) };
-  startThread({ workerData: { shared: progress, outlet } satisfies Watched, stdout: true, stderr: true });
+  const watched: Watched = { path, shared: progress, outlet };
+  const watchdog = startThread({ workerData: watched, stdout: true, stderr: true });
   Error.stackTraceLimit = 50; // a package's frames may come before the author's
   const input = new Input(channel.input);
   const bundle = readText(input);
   const map = readText(input);
+  watchdog.postMessage(map);
   const source = new Source(path, () => map);
   const engine = new Engine(progress, new Output(outlet), input, source);
   let outcome: [Kind, string];
@@ -193,8 +195,8 @@ async function main(channel: Channel): Promise<void> {
     engine.searches = loaded.searches;
     outcome = [Kind.Ready, describeAll(programs, (site) => source.positions(site)[0])];
     const copies = new Copies(checked);
-    const watched = programs.some((program) => program.watchCopies(copies));
-    engine.runtime = new Runtime(programs, engine, watched ? copies : undefined, checked);
+    const copied = programs.some((program) => program.watchCopies(copies));
+    engine.runtime = new Runtime(programs, engine, copied ? copies : undefined, checked);
   } catch (thrown) {
     const [text, stack] = source.explain(thrown);
     const at = thrown instanceof DeclarationError ? traceOf(source.positions(thrown).slice(0, 1)) : stack;
@@ -206,4 +208,4 @@ async function main(channel: Channel): Promise<void> {
 }
 
 if (isMainThread) void main(openChannel());
-else watch(workerData as Watched);
+else void watch(workerData as Watched);

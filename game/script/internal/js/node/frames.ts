@@ -150,20 +150,13 @@ export class Output extends Writer {
     return written;
   }
 
-  /** Sends a frame without a body, unless it is no longer `valid`; see `flush`. */
-  notify(session: number, kind: Kind, value: number, valid: () => boolean): boolean {
-    this.begin();
-    this.end(session, kind, value);
-    return this.flush(valid);
-  }
-
-  /** Sends a frame at once, after those that wait. */
-  send(session: number, kind: Kind, value: number, body = ''): void {
+  /** Sends a frame at once, after those that wait, unless it is no longer `valid`; see `flush`. */
+  send(session: number, kind: Kind, value: number, body = '', valid?: () => boolean): boolean {
     this.begin();
     const bytes = Buffer.from(body);
     const at = this.reserve(bytes.length);
     this.bytes.set(bytes, at);
     this.end(session, kind, value);
-    this.flush();
+    return this.flush(valid);
   }
 }

@@ -1,4 +1,4 @@
-// Lets a debugger stop in the author's files, during development.
+// Lets a debugger stop in the author's files during development, and the watchdog see where a handler is.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -14,6 +14,25 @@ export function inlineSourceMap(text: string): string {
     sourcesContent: files.map((file) => (existsSync(file) ? readFileSync(file, 'utf8') : null)),
   });
   return `\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(complete).toString('base64')}\n`;
+}
+
+/** The ms for which a thread waits for the main one's stack. Native code may not be interrupted for longer. */
+const stackWithin = 500;
+
+/** Returns the present stack of the main thread, even if that loops, or ''. Another thread calls it. */
+export function stackOfMainThread(): Promise<string> {
+  return new Promise<string>((answer) => {
+    const { Session } = require('node:inspector') as typeof import('node:inspector');
+    const session = new Session();
+    session.connectToMainThread();
+    setTimeout(() => {
+      answer('');
+      session.disconnect();
+    }, stackWithin);
+    session.post('Runtime.evaluate', { expression: 'new Error().stack' }, (error, reply) => {
+      answer(error ? '' : String(reply.result.value));
+    });
+  }).catch(() => ''); // some builds of Node.js have no inspector
 }
 
 /** Listens on a port of the loopback interface, unless that is 0. */

@@ -2,6 +2,7 @@
 
 import { SourceMap, type SourceMapping } from 'node:module';
 import { DeclarationError, type Position } from '../runtime/declare.ts';
+import { textOfThrown } from '../runtime/thrown.ts';
 
 const packages = 'node_modules/';
 
@@ -35,8 +36,13 @@ export class Source {
   /** Is `positions` with those in packages, whether they are in the bundle or Node.js has loaded them. */
   frames(error: unknown): Position[] {
     const site = error instanceof DeclarationError ? error.site : error;
+    return site instanceof Error ? this.framesOf(String(site.stack)) : [];
+  }
+
+  /** Is `frames` for the text of a stack. */
+  framesOf(stack: string): Position[] {
     const found: Position[] = [];
-    for (const frame of site instanceof Error ? String(site.stack).split('\n') : []) {
+    for (const frame of stack.split('\n')) {
       const [, line, column] = /^ +at .*:(\d+):(\d+)\)?$/.exec(frame) ?? [];
       if (!line) continue;
       if (frame.includes(`${this.inStacks}:${line}:`)) {
@@ -64,12 +70,7 @@ export class Source {
 
   /** Is Host.explain. */
   explain(thrown: unknown): [text: string, at: string] {
-    let text: string;
-    try {
-      text = thrown instanceof DeclarationError ? thrown.message : String(thrown);
-    } catch {
-      text = 'an exception without a text';
-    }
+    let text = thrown instanceof DeclarationError ? thrown.message : textOfThrown(thrown);
     if (/read.only (property|variable)|is not extensible|Cannot (delete|redefine) property|sealed array/.test(text)) {
       text += ` (${readOnlyAdvice})`;
     }

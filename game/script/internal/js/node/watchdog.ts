@@ -1,9 +1,12 @@
 // A thread that stops a handler which takes too much time or memory. The main thread tells it what is running through
 // shared memory, which costs no system call.
 
+import { parentPort, receiveMessageOnPort } from 'node:worker_threads';
 import { Progress } from '../runtime/protocol.ts';
 import { cpuTime } from './clock.ts';
 import { exit, Kind, type Outlet, Output } from './frames.ts';
+import { stackOfMainThread } from './inspect.ts';
+import { Source, traceOf } from './source.ts';
 
 /** The elements of the shared memory. */
 export const enum Slot {
@@ -15,8 +18,9 @@ export const enum Slot {
   Count,
 }
 
-/** What the watchdog gets from the main thread. */
+/** What the watchdog gets from the main thread. The source map follows as a message, before the game loads. */
 export interface Watched {
+  readonly path: string; // of the bundle
   readonly shared: Int32Array;
   readonly outlet: Outlet;
 }
@@ -58,8 +62,9 @@ function sleep(shared: Int32Array): void {
 }
 
 /** Never returns. It counts CPU time, so neither a busy machine nor a breakpoint stops a handler. */
-export function watch({ shared, outlet }: Watched): never {
+export async function watch({ path, shared, outlet }: Watched): Promise<never> {
   const out = new Output(outlet);
+  const source = new Source(path, () => receiveMessageOnPort(parentPort!)!.message);
   const pause = new Int32Array(new SharedArrayBuffer(4));
   let last = { serial: 0, call: 0, cpu: 0, memory: 0 };
   let handlers: Use = { cpu: 0, memory: 0 };
@@ -94,8 +99,12 @@ export function watch({ shared, outlet }: Watched): never {
       ? { cpu: copyFactor * limit, memory: maxCopyGrowth() }
       : { cpu: limit, memory: limit > 1000 ? 2 * maxGrowth : maxGrowth };
     const kind = verdict(use, most);
-    if (kind && out.notify(session, kind, copying ? Progress.Copying : last.call, running)) exit();
+    if (kind) {
+      const at = copying ? '' : traceOf(source.framesOf(await stackOfMainThread()));
+      if (out.send(session, kind, copying ? Progress.Copying : last.call, at, running)) exit();
+    }
     // The notices go on, since the node gives up an engine that is silent.
-    if (session !== 0 && last.cpu - told >= stuckAfter && out.notify(session, Kind.Stuck, 0, running)) told = last.cpu;
+    const stuck = session !== 0 && last.cpu - told >= stuckAfter;
+    if (stuck && out.send(session, Kind.Stuck, 0, '', running)) told = last.cpu;
   }
 }

@@ -8,6 +8,7 @@ import type { Topic, TopicKey } from '../game/topics.ts';
 import type { AnyType, Type } from '../game/types.ts';
 import { Writer } from '../runtime/buffer.ts';
 import { Copies } from '../runtime/copies.ts';
+import { textOfThrown } from '../runtime/thrown.ts';
 import { checkKey } from '../runtime/topics.ts';
 import { Child, Refused } from './child.ts';
 import { asSent, parse, parseSave, programOf, saveOf, settingsOf } from './games.ts';
@@ -467,7 +468,7 @@ function outcome(reply: AnyType | undefined, fake: () => unknown): object {
     value = fake();
   } catch (thrown) {
     if (thrown instanceof Error && thrown.name === 'AssertionError') throw thrown; // it fails the test, not the call
-    return { failure: thrown instanceof Error ? thrown.message : String(thrown) };
+    return { failure: thrown instanceof Error ? thrown.message : textOfThrown(thrown) };
   }
   if (value instanceof Promise) throw new TypeError('a fake returns its reply at once, and cannot be async');
   const refused = (value as Partial<Refusal> | null | undefined)?.$refused;

@@ -12,8 +12,8 @@ import (
 // checkEvery is the time between two checks of a match that has switched. Each costs about three ticks of its logic.
 const checkEvery = 10 * time.Second
 
-// maxStrikes is the number of reports after which a match within a zone has outgrown differences. The limits follow its
-// logic, which may become heavy just before one of them, as at the end of a lobby.
+// maxStrikes is the number of reports after which a match has outgrown differences. Within a zone, the limits follow
+// its logic, which may become heavy just before one of them, as at the end of a lobby.
 const maxStrikes = 2
 
 // A Change is what a Meter asks of its caller.
@@ -56,7 +56,9 @@ type Meter struct {
 	// After the switch.
 	nearState int           // the highest limit on the state so far, unless the reach is Far
 	reported  time.Time     // when budget was last told the rate; zero while the match does not count there
-	spent     int           // bytes of differences since then
+	watched   time.Time     // while it does not, when its rate was last compared with maxRate
+	fast      int           // how often in a row that was higher
+	spent     int           // bytes of differences since either time
 	logic     time.Duration // of the ticks since then
 	ticks     int
 	strikes   int  // reports in a row with a state or a rate that the logic does not justify
@@ -84,7 +86,7 @@ func NewMeter(def game.Def, c *loop.Core, budget *Allowance, earlier Change) *Me
 func (m *Meter) beginChecks(c *loop.Core, change Change) {
 	const steps = 256
 	early := checkEvery / 2 * time.Duration(c.Hash()%steps) / steps
-	m.due = time.Now().Add(checkEvery - early)
+	m.due, m.watched = time.Now().Add(checkEvery-early), time.Now()
 	// A later owner has not measured the logic, but knows that differences of twice the state still cost less.
 	m.nearState = min(max(nearState(m.rule.logic), 2*c.Usage().State+m.coming), maxNearState)
 	if change == ToNearby {
@@ -102,6 +104,9 @@ func (m *Meter) Tick(c *loop.Core, rec *journal.Record, reach Reach) Change {
 	}
 	if m.due.IsZero() {
 		return m.measure(c, rec, reach)
+	}
+	if m.reported.IsZero() {
+		m.watchRate()
 	}
 	if reach != Far {
 		m.report(c, reach)
@@ -135,16 +140,32 @@ func (m *Meter) Err() error { return m.err }
 
 func (m *Meter) outgrows(state int, reach Reach) bool {
 	if reach == Far {
-		return state+m.coming > maxState || !m.reported.IsZero()
+		return m.exceedsFar(state) || !m.reported.IsZero()
 	}
 	return state+m.coming > maxNearState || m.refused
 }
 
+// exceedsFar reports whether the match, with a state of some bytes, misses the limits between zones.
+func (m *Meter) exceedsFar(state int) bool { return state+m.coming > maxState || m.fast >= maxStrikes }
+
+// watchRate follows the differences of a match that does not count in the budget.
+func (m *Meter) watchRate() {
+	passed := time.Since(m.watched)
+	if passed < reportEvery {
+		return
+	}
+	m.fast++
+	if float64(m.spent) <= maxRate*passed.Seconds() {
+		m.fast = 0
+	}
+	m.watched, m.spent = time.Now(), 0
+}
+
 // report tells the budget the match's usage, when that is due. A match that has switched by the limits between zones
-// begins to count when its state exceeds them, since nothing else bounds its differences.
+// begins to count when it exceeds them.
 func (m *Meter) report(c *loop.Core, reach Reach) {
 	if m.reported.IsZero() {
-		if c.Usage().State+m.coming > maxState {
+		if m.exceedsFar(c.Usage().State) {
 			m.reported, m.spent = time.Now(), 0
 		}
 		return

@@ -124,6 +124,10 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 		"without a standby":  {earlier: ToNearby, reach: Undecided, rate: 500_000},
 		"in another zone":    {earlier: ToNearby, reach: Far, rate: 500_000, within: 400 * ms},
 		"small, in another":  {earlier: ToDifferences, reach: Far},
+		"steady, in another": {earlier: ToDifferences, reach: Far, rate: maxRate - 2000},
+		"fast, in another":   {earlier: ToDifferences, reach: Far, rate: 100_000, within: 11 * time.Second},
+		"fast, in its zone":  {earlier: ToDifferences, reach: Near, rate: 500_000},
+		"small and too fast": {earlier: ToDifferences, reach: Disk, rate: 6_000_000, within: 16 * time.Second},
 		"large, in its zone": {earlier: ToDifferences, reach: Near, size: maxState + 1000, rate: 500_000},
 		"large and too fast": {
 			earlier: ToDifferences, reach: Disk, size: maxState + 1000, rate: 3 * maxNearRate, within: 6 * time.Second,
@@ -162,7 +166,7 @@ func TestMeterOfANearbyMatch(t *testing.T) {
 				t.Errorf("%s: change %d", name, change)
 			}
 			want := c.others
-			if c.within == 0 {
+			if c.within == 0 && c.reach != Far {
 				want += c.rate
 			}
 			if used := budget.Used(); used != float64(want)/nodeRate {

@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/matches/failover"
 	"github.com/overtime-server/overtime/cluster/internal/players/matchmaker"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // openSelfService opens what players need to do without a backend: the settings for queues and sign-in, and the store.
@@ -35,7 +36,7 @@ func (n *Node) withSelfService(c playerapi.Config) playerapi.Config {
 	n.lobby.UseBans(func(player string) bool { return n.progress.Banned(player) != nil })
 	n.lobby.UseAliases(func(player string) []string { return n.identities.Related(player)[1:] })
 	c.Queue = func(name string) matchmaker.QueueRules { return n.queues.Load().For(name) }
-	c.UnpolledTickets = n.cfg.UnpolledTickets
+	c.UnpolledTickets, c.ShownSave = n.cfg.UnpolledTickets, structs.ShownSave
 	c.MaxRooms = int(math.Ceil(max(0, cmp.Or(n.cfg.Rooms, 0.5)) * float64(n.cfg.MaxMatches)))
 	c.Limits = playerapi.Limits{
 		PlayerRate: n.cfg.PlayerRate, AddressRate: n.cfg.AddressRate, AddressCodes: n.cfg.AddressCodes,

@@ -111,6 +111,7 @@ const (
 	numberList                   // it may have been a []byte
 	array
 	union
+	showTags // a struct of which players get only some fields
 )
 
 func has(t reflect.Type, x trait) bool {
@@ -140,6 +141,9 @@ func findTraits(t reflect.Type, seen map[reflect.Type]bool) (found trait) {
 	case reflect.Struct:
 		if dynamic.IsUnion(t) {
 			found = union
+		}
+		if hasShowTags(t) {
+			found |= showTags
 		}
 		for _, f := range storedFields(t) {
 			if found |= findTraits(f.typ, seen); f.name != f.plain {

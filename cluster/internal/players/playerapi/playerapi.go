@@ -63,6 +63,8 @@ type Config struct {
 	Unready  func() error              // why players may not be sent here; nil: they may
 	Types    func(def game.Def) []byte // TypeScript types of a game's rows
 
+	ShownSave func(games []game.Def, stored []byte) []byte // what a player may read of the save that those share
+
 	AwaitFormat func(context.Context) error // until the node knows by which rules players sign in
 
 	Settings func() *Settings                          // the current ones

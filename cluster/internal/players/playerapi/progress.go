@@ -1,12 +1,16 @@
 package playerapi
 
 import (
+	"encoding/json"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
+	"github.com/overtime-server/overtime/game"
 )
 
 var errNoStore = hinted{httpapi.NewProblem(http.StatusNotFound, "no-store", "this server stores no progress"),
@@ -67,7 +71,7 @@ type profile struct {
 	Account bool               `json:"account" doc:"false for a guest"`
 	Scores  map[string]int64   `json:"scores" doc:"by leaderboard"`
 	Ratings map[string]float64 `json:"ratings" doc:"by queue"`
-	Saves   map[string][]byte  `json:"saves" doc:"by game"`
+	Saves   map[string][]byte  `json:"saves" doc:"by game, without hidden fields"`
 
 	StableID string `json:"stable_id,omitempty" doc:"the same as player_id, except for an account of an earlier release"`
 }
@@ -85,7 +89,21 @@ func (a *API) profile(r *http.Request, _ none) (profile, error) {
 		return profile{}, err
 	}
 	p, err := a.cfg.Progress.Profile(r.Context(), g.ID)
-	return profile{who.ID, g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, p.Saves, who.Stable}, err
+	return profile{who.ID, g.Name, a.isAccount(g.ID), p.Scores, p.Ratings, a.shownSaves(p.Saves), who.Stable}, err
+}
+
+// shownSaves returns what a player may read of their saves. It leaves out JSON whose game this server lacks,
+// because nothing says which of its fields are hidden.
+func (a *API) shownSaves(stored map[string][]byte) map[string][]byte {
+	shown := map[string][]byte{}
+	for name, save := range stored {
+		other := func(def game.Def) bool { return !def.Saves || host.SaveName(def) != name }
+		games := slices.DeleteFunc(slices.Clone(a.host.Games()), other)
+		if len(games) > 0 || !json.Valid(save) {
+			shown[name] = a.cfg.ShownSave(games, save)
+		}
+	}
+	return shown
 }
 
 func (a *API) deleteProfile(r *http.Request, _ none) (none, error) {

@@ -60,11 +60,17 @@ export async function exportOf(wrapped: Wrapped): Promise<Game<unknown> | Game<u
   return exported as Game<unknown>;
 }
 
+/** The only rules that the script for prediction has. */
+export const predictedRules = [
+  'def', 'settings', 'start', 'input', 'step', 'messages', 'result', 'inputDelay',
+] as const;
+
 /** Runs that code, and returns one of the games with only the rules that prediction needs. */
 export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown>> {
   const game = choose(await exportOf(wrapped), name);
   need(game);
-  const { def, settings, start, input, step, messages, result, inputDelay } = game.rules;
+  const kept: Pick<Rules<unknown>, (typeof predictedRules)[number]> = game.rules;
+  const { def, settings, start, input, step, messages, result, inputDelay } = kept;
   for (const needed of [def, step, input]) need(needed);
   need(input?.run);
   const rules: Rules<unknown> = {

@@ -15,6 +15,7 @@ import { copyFiles, nodeOptions, Packages, restoreMeta } from './node.ts';
 import { importsOfOthers } from './others.ts';
 import { outlineOf } from './outline.ts';
 import { checkEncoding, configure, Output } from './output.ts';
+import { predictedPart } from './predicted.ts';
 import { watchPrivate } from './private.ts';
 import { checkRefusals } from './refusals.ts';
 
@@ -83,11 +84,10 @@ const jobs = {
   },
   imports: async () => ({ imports: importsOf(await compileLogic()) }),
   async browser({ game, hidden }: { game: string; hidden?: Import[] }) {
-    const without = async (more: Import[]) =>
-      new Output(await build(logicOptions(entry, hide([...(hidden ?? []), ...more]))));
+    const without = (more: Import[]) => build(logicOptions(entry, hide([...(hidden ?? []), ...more])));
     const whole = await without([]);
-    const others = await importsOfOthers(whole, game);
-    const out = others.length > 0 ? await without(others) : whole;
+    const others = await importsOfOthers(new Output(whole), game);
+    const out = await predictedPart(others.length > 0 ? await without(others) : whole);
     return { code: await forBrowsers(out, game), files: out.files };
   },
   async local() {

@@ -84,7 +84,8 @@ export class Output {
     });
   }
 
-  private lineAt(offset: number): number {
+  /** Returns the index of the line of the bundle that has an offset. */
+  lineAt(offset: number): number {
     let [low, high] = [0, this.starts.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >> 1;

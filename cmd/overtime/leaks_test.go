@@ -51,6 +51,14 @@ func leaksProgram() *server.Program {
 			list, err := n.Presence(r.Context(), r.URL.Query()["id"]...)
 			respond(w, list, err)
 		})
+		mux.HandleFunc("GET /private/online", func(w http.ResponseWriter, r *http.Request) { // no viewer calls these
+			list, err := n.Online(r.Context(), cluster.OnlineQuery{PrivateRooms: true})
+			respond(w, list, err)
+		})
+		mux.HandleFunc("GET /private/presence", func(w http.ResponseWriter, r *http.Request) {
+			list, err := n.PresenceWithPrivateRooms(r.Context(), r.FormValue("id"))
+			respond(w, list, err)
+		})
 		return mux
 	}
 	return &server.Program{Config: cluster.Config{
@@ -252,6 +260,12 @@ func (s *leakSearch) play() (hidden []byte) {
 		s.callRoutes(v, false)
 	}
 	hidden = s.audit(room.Match)
+	for _, path := range []string{"/private/online", "/private/presence?id=" + ann.id} {
+		within(s.T, path+" has the room", func() bool {
+			_, list := get(s.T, "http://"+s.alive().player+path)
+			return strings.Contains(list, room.Match)
+		})
+	}
 
 	amy.call("end {}")
 	within(s.T, "the next round", func() bool { return !strings.Contains(bob.call("speak {}"), `"error"`) })

@@ -13,6 +13,14 @@ type Connection struct {
 	Match     string `json:"match"`
 	Game      string `json:"game"`
 	MatchName string `json:"match_name,omitempty"`
+	Public    bool   `json:"public,omitempty"` // the match is a room that anybody can list
+}
+
+// RoomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
+const RoomLabel = "room"
+
+func (m *Match) connection(player string, i *loop.Info, name string) Connection {
+	return Connection{player, name, i.ID, i.Game, m.Config().Name, m.Labels[RoomLabel] == "public"}
 }
 
 // Connections returns those of this node's matches, as of their released ticks, in no order.
@@ -21,7 +29,7 @@ func (h *Host) Connections() (list []Connection) {
 		i := m.Info()
 		for k := range i.Roster {
 			if p := &i.Roster[k]; isOnline(i, p) {
-				list = append(list, Connection{p.ID, p.Name, i.ID, i.Game, m.Config().Name})
+				list = append(list, m.connection(p.ID, i, p.Name))
 			}
 		}
 	}
@@ -36,7 +44,7 @@ func (h *Host) connectionsOf(players []string) []Connection {
 			i, ids := m.Info(), m.players.SeatIDs(player)
 			for k := range i.Roster {
 				if p := &i.Roster[k]; slices.Contains(ids, p.ID) && isOnline(i, p) {
-					list = append(list, Connection{player, p.Name, i.ID, i.Game, m.Config().Name})
+					list = append(list, m.connection(player, i, p.Name))
 				}
 			}
 		}

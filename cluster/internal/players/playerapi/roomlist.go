@@ -130,7 +130,7 @@ func (a *API) handleRooms(_ context.Context, _ string, q roomQuery) ([]room, err
 func (a *API) ownRooms(roomQuery) (list []room) {
 	for _, m := range a.host.All() {
 		i, code := m.Info(), rooms.Code(m.ID())
-		if code == "" || m.Labels[roomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Claimed() >= i.Seats ||
+		if code == "" || m.Labels[host.RoomLabel] != "public" || i.Outcome != 0 || i.Locked || i.Claimed() >= i.Seats ||
 			len(i.Playing) == 0 || m.Superseded() {
 			continue
 		}

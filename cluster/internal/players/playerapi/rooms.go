@@ -12,15 +12,13 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
 )
-
-// roomLabel is "public" or "private" on a room. It does not make a match a room; only its id does.
-const roomLabel = "room"
 
 // codeDelay is how long a record that has been sent may take to reach this node, even if only gossip carries it.
 const codeDelay = 300 * time.Millisecond
@@ -110,7 +108,7 @@ func (a *API) freeRooms() int {
 	}
 	free := a.cfg.MaxRooms
 	for _, m := range a.host.All() {
-		if m.Labels[roomLabel] != "" && rooms.Code(m.ID()) != "" {
+		if m.Labels[host.RoomLabel] != "" && rooms.Code(m.ID()) != "" {
 			free--
 		}
 	}
@@ -121,9 +119,9 @@ func roomSpec(def game.Def, in roomRequest) (spec vocab.MatchSpec, err error) {
 	if most := def.WithDefaults().Seats; in.Seats < 0 || in.Seats > most {
 		return spec, httpapi.Invalid("seats must be 1 to %d", most)
 	}
-	spec = vocab.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{roomLabel: "private"}}
+	spec = vocab.MatchSpec{Game: def.Name, Seats: in.Seats, Labels: map[string]string{host.RoomLabel: "private"}}
 	if in.Public {
-		spec.Labels[roomLabel] = "public"
+		spec.Labels[host.RoomLabel] = "public"
 	}
 	if string(in.Settings) == "null" {
 		in.Settings = nil

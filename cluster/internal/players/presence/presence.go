@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
@@ -26,7 +28,12 @@ const (
 	ownLife  = 200 * time.Millisecond // of a node's sorted connections
 	pageLife = 800 * time.Millisecond // on the node that has asked
 
-	maxPages = 256 // in a node's cache; it asks for others every time
+	maxPages = 256 // in a lane's cache; it asks for others every time
+
+	// A lane gathers one page in each gatherEvery, after a burst. A page that would wait for longer is refused.
+	gatherEvery = 50 * time.Millisecond
+	gatherBurst = 20
+	maxWait     = 2 * time.Second
 )
 
 var onlineMethod = peers.Declare[Query, []host.Connection]("online")
@@ -51,8 +58,29 @@ type Service struct {
 	router *routing.Router
 	host   *host.Host
 
-	own   progress.PageCache[struct{}, []host.Connection]
-	pages progress.PageCache[Query, Page]
+	own          progress.PageCache[struct{}, []host.Connection]
+	first, later lane // anybody can make up an After, and must not crowd out the first pages that way
+	refused      atomic.Uint64
+}
+
+// A lane bounds the calls to all nodes for some pages.
+type lane struct {
+	pages progress.PageCache[Query, *Page] // nil for one that was refused
+
+	mu   sync.Mutex // guards the following
+	next time.Time  // the first turn that is free
+}
+
+// reserve returns how long a page has to wait for its turn, or false if that is too long.
+func (l *lane) reserve() (wait time.Duration, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	wait = max(l.next.Sub(now), -gatherBurst*gatherEvery)
+	if wait <= maxWait {
+		l.next = now.Add(wait + gatherEvery)
+	}
+	return wait, wait <= maxWait
 }
 
 // New returns the Service of a node.
@@ -63,6 +91,11 @@ func New(p *peers.Peers, r *routing.Router, h *host.Host) *Service {
 // Methods are what other nodes may call.
 func (s *Service) Methods() []peers.Handler {
 	return []peers.Handler{peers.Handle(onlineMethod, s.handleOnline)}
+}
+
+// Count adds the Service's counters.
+func (s *Service) Count(c *vocab.ClusterCounters) {
+	c.Errors["online_pages_refused"] = s.refused.Load()
 }
 
 // Lookup returns those of some players who are online, in the given order, each once. Its errors are ctx's, and
@@ -87,7 +120,8 @@ func (s *Service) Lookup(ctx context.Context, ids []string) (Page, error) {
 	return page, ctx.Err()
 }
 
-// List returns a page of the players who are online, by id. Its errors are ctx's, vocab.ErrGame and vocab.ErrInvalid.
+// List returns a page of the players who are online, by id. Its errors are ctx's, vocab.ErrGame, vocab.ErrInvalid,
+// and vocab.ErrUnreachable if too many pages wait.
 func (s *Service) List(ctx context.Context, q Query) (Page, error) {
 	if _, err := s.host.Games().Find(q.Game); err != nil {
 		return Page{}, err
@@ -99,27 +133,42 @@ func (s *Service) List(ctx context.Context, q Query) (Page, error) {
 		return Page{}, fmt.Errorf("%w: after must be the next of an earlier page", vocab.ErrInvalid)
 	}
 	q.Limit = cmp.Or(q.Limit, defaultLimit)
-	done := make(chan Page, 1)
+	l, done := &s.later, make(chan *Page, 1)
+	if q.After == "" {
+		l = &s.first
+	}
+	gather := func(q Query) *Page { return s.gather(l, q) }
 	go func() { // other callers may wait for the same page, so it is not canceled
-		page, cached := s.pages.Get(q, pageLife, maxPages, s.gather)
+		page, cached := l.pages.Get(q, pageLife, maxPages, gather)
 		if !cached {
-			page = s.gather(q)
+			page = gather(q)
 		}
 		done <- page
 	}()
 	select {
 	case page := <-done:
-		return page, nil
+		if page == nil {
+			s.refused.Add(1)
+			return Page{}, peers.Unavailable("too many pages of who is online are being asked for: try again later")
+		}
+		return *page, nil
 	case <-ctx.Done():
 		return Page{}, ctx.Err()
 	}
 }
 
-// gather merges the pages of all nodes.
-func (s *Service) gather(q Query) Page {
+// gather merges the pages of all nodes, once the lane allows it. It returns nil if the lane is full.
+func (s *Service) gather(l *lane, q Query) *Page {
+	if !s.peers.Alone() {
+		wait, ok := l.reserve()
+		if !ok {
+			return nil
+		}
+		time.Sleep(wait)
+	}
 	incomplete := s.router.Incomplete() // a node that comes back from now on may not be asked
 	parts, silent := peers.CallAll(s.peers.Life(), s.peers, onlineMethod, q)
-	page := Page{Players: byPlayer(slices.Concat(parts...))}
+	page := &Page{Players: byPlayer(slices.Concat(parts...))}
 	page.Partial = len(silent) > 0 || incomplete || s.router.Incomplete()
 	if len(page.Players) > q.Limit {
 		page.Players = page.Players[:q.Limit]

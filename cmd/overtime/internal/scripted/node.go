@@ -167,7 +167,15 @@ func introduce(ctx context.Context, n *cluster.Node, q struct{ Player string }) 
 	return nil, n.Introduce(ctx, q.Player)
 }
 
-func presence(ctx context.Context, n *cluster.Node, q struct{ IDs []string }) (any, error) {
+type presenceQuery struct {
+	IDs          []string
+	PrivateRooms bool
+}
+
+func presence(ctx context.Context, n *cluster.Node, q presenceQuery) (any, error) {
+	if q.PrivateRooms {
+		return n.PresenceWithPrivateRooms(ctx, q.IDs...)
+	}
 	return n.Presence(ctx, q.IDs...)
 }
 

@@ -85,7 +85,10 @@ export interface OnlinePlayer {
   readonly id: string;
   /** The name to display, from the first of their matches. */
   readonly name: string;
-  /** At least one. `name` is that of a named match or a world, and otherwise `''`. */
+  /**
+   * At least one. `name` is that of a named match or a world, and otherwise `''`. The `id` of a private room has its
+   * code, and so is `''` without the option `privateRooms`.
+   */
   readonly matches: readonly { readonly id: string; readonly game: string; readonly name: string }[];
 }
 
@@ -99,8 +102,14 @@ export interface OnlineList {
   readonly partial: boolean;
 }
 
+/** What `node.presence` and `node.online` tell. */
+export interface PresenceOptions {
+  /** Adds the ids of private rooms. Whoever learns one can enter that room. */
+  privateRooms?: boolean | undefined;
+}
+
 /** Selects a page of `node.online`. */
-export interface OnlineQuery {
+export interface OnlineQuery extends PresenceOptions {
   /** Only the matches of this game count. The default is all games. */
   game?: string | undefined;
   /** `next` of the previous page. */
@@ -232,12 +241,15 @@ export const node = {
   },
 
   /** Returns those of up to 1,000 players who are online anywhere in the cluster, in the given order. */
-  async presence(ids: readonly string[]): Promise<OnlineList> {
+  async presence(ids: readonly string[], { privateRooms }: PresenceOptions = {}): Promise<OnlineList> {
     if (!Array.isArray(ids)) throw new TypeError('presence takes an array of player ids');
-    return await ask('presence', { ids });
+    return await ask('presence', { ids, privateRooms });
   },
 
-  /** Returns a page of the players who are online in the whole cluster, by id. It may be a second old. */
+  /**
+   * Returns a page of the players who are online in the whole cluster, by id. It may be a second old. It fails if too
+   * many different pages are being asked for.
+   */
   async online(query: OnlineQuery = {}): Promise<OnlineList> {
     if (typeof query !== 'object') throw new TypeError("online takes an object, such as { game: 'town' }");
     return await ask('online', query);

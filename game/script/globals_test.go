@@ -25,6 +25,23 @@ const word = /\w/g;
 	}
 }
 
+func TestBuffersHaveOnlyTheirOwnBytes(t *testing.T) {
+	t.Parallel()
+	p := start(t, `
+const dirty = (make) => Array.from({ length: 200 }, () => {
+  const bytes = new Uint8Array(make().buffer), found = bytes.some((b) => b !== 0);
+  bytes.fill(7);
+  return found;
+}).includes(true);
+`+asking(`[...[Buffer.from('x'), Buffer.from([1]), Buffer.from(new Uint8Array(1)), Buffer.from('eA==', 'base64'),
+		Buffer.concat([Buffer.of(1)]), Buffer.copyBytesFrom(new Uint8Array(1)),
+		Buffer.allocUnsafe(1), Buffer.of(1).constructor.from('x'), new TextEncoder().encode('x'),
+	].filter((b) => b.buffer.byteLength !== 1).map((b) => b.buffer.byteLength),
+	dirty(() => Buffer.allocUnsafe(500)), dirty(() => Buffer.allocUnsafeSlow(500)),
+	dirty(() => Buffer.from('z'.repeat(1000), 'hex')), Reflect.set(Buffer, 'poolSize', 99)]`))
+	expect(t, newSim(t, p.Game(), 1), "ask", "{}", `"value":"false,false,false,false"`)
+}
+
 func TestNothingReadsTheMachineOrOutlastsItsMatch(t *testing.T) {
 	t.Parallel()
 	def := start(t, `

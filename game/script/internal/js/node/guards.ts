@@ -27,6 +27,9 @@ export function guardGlobals(running: () => Runtime | undefined): void {
       replace(world, name, world[name]); // freezing does not stop an accessor
     }
   }
+  // Node.js cuts small buffers from a pool, and does not clear others. Both would have the bytes of other matches.
+  Object.defineProperty(Buffer, 'poolSize', { value: 0, writable: false });
+  for (const name of ['allocUnsafe', 'allocUnsafeSlow']) replace(Buffer, name, (size: number) => Buffer.alloc(size));
   Object.defineProperty(Event.prototype, 'timeStamp', { value: 0 });
   replace(AbortSignal, 'timeout', forbidden('AbortSignal.timeout', 'use t.after'));
   for (const [name, value] of Object.entries(globals)) replace(world, name, value);

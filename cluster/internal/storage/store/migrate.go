@@ -76,6 +76,26 @@ func (s *Store) migrate(c *conn, format journal.Format) {
 	if c.postgres && from > 0 {
 		c.extendPrivileges(from)
 	}
+	if c.postgres && c.schema > from {
+		c.unpublish()
+	}
+}
+
+// unpublish takes all privileges on the tables from the roles with which Supabase's Data API serves the public, and
+// which get them by default for each new table. Other databases lack those roles.
+func (c *conn) unpublish() {
+	var role string
+	var roles []string
+	c.each(`SELECT rolname::text FROM pg_roles WHERE rolname IN ('anon', 'authenticated')`, nil, []any{&role},
+		func() { roles = append(roles, role) })
+	if len(roles) == 0 {
+		return
+	}
+	names := versionTable(5) + ", " + versionTable(c.schema)
+	for _, t := range tablesOf(c.schema) {
+		names += ", " + t.name
+	}
+	c.exec(`REVOKE ALL ON ` + names + ` FROM ` + strings.Join(roles, ", ") + ` CASCADE`)
 }
 
 // giveWay bounds the wait of ALTER TABLE, as for a running pg_dump. The queries of all other nodes wait behind it.

@@ -157,7 +157,7 @@ var migrations = []string{`
 	ALTER TABLE overtime_players ADD COLUMN seatless BIGINT NOT NULL DEFAULT 0;
 	ALTER TABLE overtime_grants ADD COLUMN declined TEXT NOT NULL DEFAULT '';
 	CREATE TABLE overtime_game_ids (game TEXT PRIMARY KEY, by_guest BIGINT NOT NULL)`,
-	`SELECT 1`, // schema 11 only stands for match format 13
+	`SELECT 1`, // schema 11 stands for match format 13, and has existing databases go through unpublish
 }
 
 type table struct {

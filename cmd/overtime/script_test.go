@@ -105,7 +105,7 @@ func (g *guesser) Frame(c *client.Client, tick uint32) {
 }
 
 // fixedSecret lets a test guess too low.
-var fixedSecret = []string{"t.rand.range(1, 100)", "90"}
+var fixedSecret = []string{"t.shuffle(numbers)[0]", "90"}
 
 // joinGuess joins a match by quickplay, and returns once its first step has run.
 func joinGuess(t *testing.T, url string) *guesser {

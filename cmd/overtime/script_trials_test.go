@@ -34,7 +34,7 @@ const coinsDir = "../../../cmd/overtime/internal/starter/mygame-ts/"
 var twins = []twin{
 	{
 		name: "guess", file: "guess/game.ts", field: "low", first: 1, each: 1,
-		edits: []string{"high: 100, secret: t.rand.range(1, 100)", "high: 1e6, secret: t.rand.range(9e5, 1e6)"},
+		edits: []string{"high: 100, secret: t.shuffle(numbers)[0]", "high: 1e6, secret: t.rand.range(9e5, 1e6)"},
 		move:  func(done int32) string { return fmt.Sprint("guess ", done+1) },
 	},
 	{

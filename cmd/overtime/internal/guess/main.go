@@ -19,7 +19,9 @@ type Result struct{ Winner uint32 }
 
 func (m *Match) step(t *structs.Tick) { // runs 30 times a second
 	if m.Secret == 0 {
-		*m = Match{Low: 1, High: 100, Secret: 1 + int32(t.Rand.IntN(100))}
+		var numbers [100]int32 // 1 to 100, shuffled; players could predict t.Rand
+		t.Shuffle(100, func(i, j int) { numbers[i], numbers[j] = numbers[j], int32(i+1) })
+		*m = Match{Low: 1, High: 100, Secret: numbers[0]}
 	}
 }
 

@@ -178,6 +178,17 @@ test('a whisper reaches only its recipient', () => {
   assert.deepEqual([below.messages(ada, Said), w.town.messages(dee, Said), w.town.state.chat], [[], [], []]);
 });
 
+test('whispers reach a player in a transfer, and one to nobody comes back', () => {
+  const { w, below, dee } = scattered();
+  below.send(bob, 'flee');
+  for (const text of ['a', 'b', 'c', 'd']) w.town.call(dee, 'whisper', { to: 'bob', text });
+  w.town.call(dee, 'whisper', { to: 'nobody', text: 'e' });
+  w.settle();
+  const heard = [...below.messages(bob, Said), ...w.town.messages(w.cluster.where('bob', town).player, Said)];
+  assert.deepEqual(heard.map(({ text }) => text), ['a', 'b', 'c', 'd']);
+  assert.match(w.town.messages(dee, Notice)[0]!.text, /reached nobody: e/);
+});
+
 test('players see who else is online, but not in which match', async () => {
   const web = routes(server, scattered().w.cluster);
   const players = [['bob', 'crypt'], ['cy', 'town'], ['dee', 'town']].map(([id, game]) => ({ id, name: id, game }));

@@ -1,6 +1,6 @@
 // The crypt is the dungeon. Each party gets a match, named after its code, in which each floor is a round.
 import { arrival, playerSave, refuse, rules, sees, type Setup, type Tick } from 'overtime/game';
-import { chatKeys, Said } from '../hero/chat.ts';
+import { Chat, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
 import { Sheet } from '../hero/sheet.ts';
 import { Descend, Notice, partySize } from '../hero/travel.ts';
@@ -75,7 +75,7 @@ export const crypt = rules(Crypt, {
   leave,
   input: act,
   step,
-  topics: (m) => chatKeys(m.heroes),
+  topics: () => [Chat.of('')],
   commands: { drink, flee, say, whisper },
   handlers: [
     playerSave(Sheet),

@@ -1,5 +1,5 @@
 import { handle, list, method, nothing, published, string, struct, type Tick, timer, uint32 } from 'overtime/game';
-import { Chat, chatCommands, tell, Whispers } from '../hero/chat.ts';
+import { Chat, chatHandlers } from '../hero/chat.ts';
 import { Line, type Town } from './state.ts';
 
 const chatLines = 40;
@@ -7,15 +7,13 @@ const lineSeconds = 24 * 3600;
 
 const Expiry = struct('Expiry', { line: uint32 });
 
-export const { say, whisper } = chatCommands((m: Town, player) => m.villager(player)!);
+export const { say, whisper, heardWhisper } = chatHandlers((m: Town, player) => m.villager(player)!);
 
 /** Gets the lines from all crypts, and from the town itself. */
 export const heard = published(Chat, (m: Town, t, _, { from, name, text }) => {
   const player = m.villagers.find((v) => v.playerID === from)?.number ?? 0;
   write(m, t, { player, name, text, about: [from] });
 });
-
-export const heardWhisper = published(Whispers, (m: Town, t, to, speech) => tell(t, m.villagers, to, speech));
 
 /** Adds a line to the chat, and drops the oldest if that is full. */
 export function write(m: Town, t: Tick, line: Partial<Line>): void {

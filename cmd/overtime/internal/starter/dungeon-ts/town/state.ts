@@ -28,7 +28,8 @@ export class Villager extends struct('Villager', {
 
   /** Makes them the only member of a new party. */
   foundParty(t: Tick): void {
-    this.party = Array.from({ length: 8 }, () => t.rand.intN(36).toString(36)).join('');
+    // The code is secret, and players could predict t.rand.
+    this.party = t.shuffle([...'0123456789abcdefghijklmnopqrstuvwxyz']).slice(0, 8).join('');
     this.partyID = t.newID();
   }
 }

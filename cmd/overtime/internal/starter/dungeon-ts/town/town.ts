@@ -1,6 +1,6 @@
 // The town is where players meet, chat, shop and form parties. It is a world: it outlasts its players and servers.
 import { input, type Player, playerSave, refuse, rules, type Tick, worldFull } from 'overtime/game';
-import { chatKeys, Said } from '../hero/chat.ts';
+import { Chat, Said } from '../hero/chat.ts';
 import { common } from '../hero/def.ts';
 import { Input, speed } from '../hero/input.ts';
 import { bagSize, hueOf, Sheet } from '../hero/sheet.ts';
@@ -72,7 +72,7 @@ export const town = rules(Town, {
     m.villagers = m.villagers.filter((v) => v.number !== player);
   },
   input: walk,
-  topics: (m) => chatKeys(m.villagers),
+  topics: () => [Chat.of('')],
   commands: { say, whisper, claim, buy, sell, give, joinParty, leaveParty, descend },
   handlers: [playerSave(Sheet), unpack, descended, returned, heard, heardWhisper, expire, forget],
   messages: [Notice, Said],

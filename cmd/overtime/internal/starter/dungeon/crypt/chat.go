@@ -14,24 +14,10 @@ func (m *Crypt) whisper(t *structs.Tick, number uint32, w hero.Whisper) error {
 	return w.Send(t, number, &m.hero(number).talksUntil)
 }
 
-// topics says what a crypt hears: the lines for everybody, and the whispers to its own players.
-func (m *Crypt) topics() []game.TopicKey {
-	keys := []game.TopicKey{hero.Chat.Of("")}
-	for _, h := range m.Heroes {
-		keys = append(keys, hero.Whispers.Of(h.id))
-	}
-	return keys
-}
+// topics says what a crypt hears.
+func (m *Crypt) topics() []game.TopicKey { return []game.TopicKey{hero.Chat.Of("")} }
 
 // heard passes a line on. Only the town keeps a history.
 func (m *Crypt) heard(t *structs.Tick, _ string, s hero.Speech) {
 	t.Send(game.All, hero.Said{Name: s.Name, Text: s.Text})
-}
-
-func (m *Crypt) heardWhisper(t *structs.Tick, to string, s hero.Speech) {
-	for _, h := range m.Heroes {
-		if h.id == to {
-			t.Send(game.Own(h.Number), hero.Said{Name: s.Name, Text: s.Text, Private: true})
-		}
-	}
 }

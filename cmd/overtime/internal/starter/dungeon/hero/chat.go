@@ -16,11 +16,11 @@ const (
 // Speech is a line on its way to other matches. From is the id of the player who has said it.
 type Speech struct{ From, Name, Text string }
 
-// The town and all crypts hear the key "" of Chat. The keys of Whispers are the ids of players.
-var (
-	Chat     = structs.Topic[Speech]{Name: "chat"}
-	Whispers = structs.Topic[Speech]{Name: "whispers"}
-)
+// Chat has the lines for everybody. The town and all crypts hear its key "".
+var Chat = structs.Topic[Speech]{Name: "chat"}
+
+// Whispers are grants, which wait for a player who is offline or between two matches.
+var Whispers = structs.Grant[Speech]{Name: "whisper"}
 
 // Whisper is the argument of a command. To is the id of a player.
 type Whisper struct{ To, Text string }
@@ -40,13 +40,24 @@ func Say(t *structs.Tick, number uint32, talksUntil *uint32, text string) error 
 	return Chat.Publish(t, "", speech)
 }
 
-// Send publishes a player's whisper. It is lost if the recipient is offline.
+// Send sends a player's whisper.
 func (w Whisper) Send(t *structs.Tick, number uint32, talksUntil *uint32) error {
 	speech, err := speak(t, number, talksUntil, w.Text)
 	if err != nil {
 		return err
 	}
-	return Whispers.Publish(t, w.To, speech)
+	Whispers.SendFrom(t, speech.From, w.To, speech)
+	return nil
+}
+
+// Hear passes a whisper on, in either game. One that cannot be delivered comes back to its sender.
+func Hear[S any](_ *S, t *structs.Tick, number uint32, s Speech) error {
+	if s.From == t.Player(number).ID {
+		t.Send(game.Own(number), Notice{Text: "Your whisper has reached nobody: " + s.Text})
+	} else {
+		t.Send(game.Own(number), Said{Name: s.Name, Text: s.Text, Private: true})
+	}
+	return nil
 }
 
 func speak(t *structs.Tick, number uint32, talksUntil *uint32, text string) (Speech, error) {

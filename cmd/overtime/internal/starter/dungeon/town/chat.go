@@ -36,30 +36,18 @@ func (m *Town) whisper(t *structs.Tick, number uint32, w hero.Whisper) error {
 	return w.Send(t, number, &m.villager(number).talksUntil)
 }
 
-// topics says what the town hears: the lines for everybody, and the whispers to its own players.
-func (m *Town) topics() []game.TopicKey {
-	keys := []game.TopicKey{hero.Chat.Of("")}
-	for _, v := range m.Villagers {
-		keys = append(keys, hero.Whispers.Of(v.id))
-	}
-	return keys
-}
+// topics says what the town hears.
+func (m *Town) topics() []game.TopicKey { return []game.TopicKey{hero.Chat.Of("")} }
 
 // heard gets the lines from all crypts, and from the town itself.
 func (m *Town) heard(t *structs.Tick, _ string, s hero.Speech) {
-	m.write(t, Line{Player: m.numberOf(t, s.From), Name: s.Name, Text: s.Text, about: []string{s.From}})
-}
-
-func (m *Town) heardWhisper(t *structs.Tick, to string, s hero.Speech) {
-	if number := m.numberOf(t, to); number != 0 {
-		t.Send(game.Own(number), hero.Said{Name: s.Name, Text: s.Text, Private: true})
-	}
+	m.write(t, Line{Player: m.numberOf(s.From), Name: s.Name, Text: s.Text, about: []string{s.From}})
 }
 
 // numberOf returns 0 for a player who is not in town.
-func (m *Town) numberOf(t *structs.Tick, id string) uint32 {
+func (m *Town) numberOf(id string) uint32 {
 	for _, v := range m.Villagers {
-		if t.Player(v.Number).ID == id {
+		if v.id == id {
 			return v.Number
 		}
 	}

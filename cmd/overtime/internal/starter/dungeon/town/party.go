@@ -10,9 +10,11 @@ import (
 	"github.com/overtime-server/overtime/game/structs"
 )
 
-// foundParty makes a villager the only member of a new party.
+// foundParty makes a villager the only member of a new party. Its code is secret, and players could predict t.Rand.
 func (v *Villager) foundParty(t *structs.Tick) {
-	v.Party, v.PartyID = strconv.FormatUint(t.Rand.Uint64()>>24, 36), t.NewID()
+	code := []byte("0123456789abcdefghijklmnopqrstuvwxyz")
+	t.Shuffle(len(code), func(i, j int) { code[i], code[j] = code[j], code[i] })
+	v.Party, v.PartyID = string(code[:8]), t.NewID()
 }
 
 func (m *Town) members(party string) (list []*Villager) {

@@ -71,7 +71,7 @@ func Game() game.Def {
 			structs.Arrival(hero.Descend, (*Crypt).arrived),
 			structs.Outcome(hero.Return, (*Crypt).returned),
 			structs.Published(hero.Chat, (*Crypt).heard),
-			structs.Published(hero.Whispers, (*Crypt).heardWhisper),
+			structs.Receive(hero.Whispers, hero.Hear[Crypt]),
 			structs.Timer((*Crypt).carryHome),
 			// What is out of sight is not sent, so a changed client cannot show it.
 			structs.Sees(func(m *Crypt, player uint32, e *Monster) bool { return m.sees(player, e.Point) }),

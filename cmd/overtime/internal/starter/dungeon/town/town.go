@@ -85,7 +85,7 @@ func Game() game.Def {
 			structs.Outcome(hero.Descend, (*Town).descended),
 			structs.Arrival(hero.Return, (*Town).returned),
 			structs.Published(hero.Chat, (*Town).heard),
-			structs.Published(hero.Whispers, (*Town).heardWhisper),
+			structs.Receive(hero.Whispers, hero.Hear[Town]),
 			structs.Timer((*Town).expire),
 			structs.Handle(Forget, (*Town).forget),
 			structs.Migration(2, (*Town).expireOldLines),

@@ -14,20 +14,20 @@ type Zone struct {
 }
 
 type Hero struct {
-	Number   uint32 `show:"player"`
-	PlayerID string
+	Number uint32 `show:"player"`
+	Guild  string
 }
 
-// Line is a line of the chat. To is the id of the only player who gets it, or "".
+// Line is a line of the chat. To is the guild whose members get it, or "".
 type Line struct{ From, To, Text string }
 
 var Chat = structs.Topic[Line]{Name: "chat"}
 
-// topics says what a zone hears: the lines for everybody, and those for its own players.
+// topics says what a zone hears: the lines for everybody, and those for its own players' guilds.
 func (m *Zone) topics() []game.TopicKey {
 	keys := []game.TopicKey{Chat.Of("")}
 	for _, h := range m.Heroes {
-		keys = append(keys, Chat.Of(h.PlayerID))
+		keys = append(keys, Chat.Of(h.Guild))
 	}
 	return keys
 }
@@ -41,7 +41,7 @@ func (m *Zone) say(t *structs.Tick, player uint32, line Line) error {
 // heard runs in each zone that hears the key, also in the one that has published the line.
 func (m *Zone) heard(t *structs.Tick, key string, line Line) {
 	for _, h := range m.Heroes {
-		if key == "" || key == h.PlayerID {
+		if key == "" || key == h.Guild {
 			t.Send(game.Own(h.Number), line)
 		}
 	}
@@ -58,20 +58,21 @@ var zones = structs.Rules[Zone]{
 }.Game()
 
 func (m *Zone) join(_ *structs.Tick, p game.Player) {
-	m.Heroes = append(m.Heroes, Hero{p.Number, p.ID})
+	guilds := map[string]string{"ada": "owls", "bob": "foxes"} // a real game has these in its saves
+	m.Heroes = append(m.Heroes, Hero{p.Number, guilds[p.ID]})
 }
 
 func (m *Zone) leave(_ *structs.Tick, player uint32) {
 	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == player })
 }
 
-// Ada whispers to Bob, who is in another match. See docs/logic/topics.md.
+// Ada talks to the guild of Bob, who is in another match. See docs/logic/topics.md.
 func ExampleCluster_topics() {
 	c := gametest.NewCluster(zones)
 	north, ada, _ := c.Enter(game.Destination{Name: "north"}, game.Player{ID: "ada", Name: "Ada"})
 	south, _, _ := c.Enter(game.Destination{Name: "south"}, game.Player{ID: "bob", Name: "Bob"})
-	north.Command(ada, []byte(`say {"to":"bob","text":"psst"}`))
+	north.Command(ada, []byte(`say {"to":"foxes","text":"psst"}`))
 	c.Run(2)
 	fmt.Println(len(north.Sent), string(south.Sent[0].Data))
-	// Output: 0 {"type":"line","value":{"from":"Ada","to":"bob","text":"psst"}}
+	// Output: 0 {"type":"line","value":{"from":"Ada","to":"foxes","text":"psst"}}
 }

@@ -24,13 +24,13 @@ func TestSimDeliversAndShowsPublications(t *testing.T) {
 	if len(s.Published) != 1 || s.Published[0].TopicKey != Chat.Of("") || s.Messages != 0 {
 		t.Errorf("published %q, and sent %d messages", s.Published, s.Messages)
 	}
-	if got := s.Hears(); !slices.Equal(got, []game.TopicKey{Chat.Of(""), Chat.Of("ada")}) {
+	if got := s.Hears(); !slices.Equal(got, []game.TopicKey{Chat.Of(""), Chat.Of("owls")}) {
 		t.Errorf("it hears %v", got)
 	}
-	if err := s.Deliver(Chat.Of("bob"), Line{}); !errors.Is(err, loop.ErrNotHeard) {
-		t.Errorf("for another player: %v", err)
+	if err := s.Deliver(Chat.Of("foxes"), Line{}); !errors.Is(err, loop.ErrNotHeard) {
+		t.Errorf("for another guild: %v", err)
 	}
-	if err := errors.Join(s.Deliver(Chat.Of("ada"), Line{Text: "psst"}), s.Deliver(Chat.Of(""), 7)); err != nil {
+	if err := errors.Join(s.Deliver(Chat.Of("owls"), Line{Text: "psst"}), s.Deliver(Chat.Of(""), 7)); err != nil {
 		t.Fatal(err)
 	}
 	s.Step()

@@ -4,13 +4,13 @@ import { test } from 'node:test';
 import { cluster, simulate } from 'overtime/test';
 import { Chat, Line, zones } from './zones.ts';
 
-test('a whisper reaches another zone', () => {
+test('a line reaches a guild in another zone', () => {
   const c = cluster(zones);
   const ada = c.enter(zones, { id: 'ada', name: 'Ada' }, { name: 'north' });
   const bob = c.enter(zones, { id: 'bob', name: 'Bob' }, { name: 'south' });
-  ada.sim.send(ada.player, 'say', { to: 'bob', text: 'psst' });
+  ada.sim.send(ada.player, 'say', { to: 'foxes', text: 'psst' });
   c.step(2);
-  assert.deepEqual(bob.sim.messages(bob.player, Line), [{ from: 'Ada', to: 'bob', text: 'psst' }]);
+  assert.deepEqual(bob.sim.messages(bob.player, Line), [{ from: 'Ada', to: 'foxes', text: 'psst' }]);
   assert.deepEqual(ada.sim.messages(ada.player), []);
 });
 
@@ -32,11 +32,11 @@ test('one match shows what it hears and publishes', () => {
   const line = { from: 'Ada', to: '', text: 'hello' };
   assert.deepEqual(sim.published(Chat), [{ key: '', value: line }]);
   sim.failover();
-  assert.deepEqual(sim.hears(Chat), ['', 'ada']);
-  assert.throws(() => sim.deliver(Chat.of('bob'), line), /does not hear/);
+  assert.deepEqual(sim.hears(Chat), ['', 'owls']);
+  assert.throws(() => sim.deliver(Chat.of('foxes'), line), /does not hear/);
   // @ts-expect-error
   assert.throws(() => sim.deliver(Chat, line), /a topic with a key/);
-  sim.deliver(Chat.of('ada'), line);
+  sim.deliver(Chat.of('owls'), line);
   sim.step();
   assert.deepEqual(sim.messages(ada, Line), [line]);
   const replies = Array.from({ length: 101 }, () => sim.send(ada, 'say', line));

@@ -17,7 +17,7 @@ import (
 //
 // A game on structs says which handler has panicked, so its event is skipped in the next run (attempt). A panic
 // anywhere else, and any in a game on rows, names no event. Then a group of events is skipped, the likeliest first, and
-// put back by halves for as long as the tick succeeds (bisect).
+// put back by halves for as long as the tick succeeds (bisect). Such runs are trials; see trial.
 type search struct {
 	m      *Match
 	rec    *journal.Record
@@ -36,6 +36,9 @@ type search struct {
 	canWait map[cause.ID]bool            // events that the game keeps if they are declined
 	unsaved map[cause.ID]cause.SaveFault // events that are declined for a save
 	removed []cause.SaveFault            // whose players leave instead
+
+	dice   dice
+	guilty []cause.ID // events that the trials have found, in a tick whose Step fails without them too
 
 	mayReply bool // commands are declined instead of skipped, if the game replies to those
 	replies  bool // it does
@@ -88,7 +91,14 @@ func (s *search) isolate(first error) (skips []cause.ID, err error) {
 		return nil, first
 	case err == nil:
 		return skips, nil
+	case s.mayBeChance(err):
+		return s.narrowByTrials(skips, err)
 	}
+	return s.narrow(skips, err)
+}
+
+// narrow is the rest of isolate, after an attempt without some events that has failed, and names no further one.
+func (s *search) narrow(skips []cause.ID, err error) ([]cause.ID, error) {
 	suspects := slices.Compact(slices.SortedFunc(slices.Values(s.m.core.causes.Seen), cause.Compare))
 	if errors.Is(err, errTooLong) { // a player comes and goes with whatever their save has
 		suspects = slices.DeleteFunc(suspects, func(id cause.ID) bool { return id.Kind < cause.Arrival })
@@ -179,6 +189,11 @@ func (s *search) orSilently(skips []cause.ID, err error) ([]cause.ID, error) {
 func (s *search) isolateAnew() (skips []cause.ID, err error) {
 	s.applied = nil
 	s.runs = max(s.runs, minRuns)
+	if s.guilty != nil && s.spared != nil {
+		if skips, err := s.attempt(s.guilty); err == nil {
+			return skips, nil
+		}
+	}
 	if _, err := s.run(nil, false); err != nil {
 		return s.isolate(err)
 	}
@@ -231,7 +246,7 @@ func (s *search) attempt(skips []cause.ID) ([]cause.ID, error) {
 	s.applied = nil
 	for found := 0; ; found++ {
 		many, differs := found >= exactRuns || s.runs <= 0, false
-		culprits, err := s.run(skips, many)
+		culprits, err := s.trial(skips, many)
 		if errors.Is(err, errUnsaved) {
 			culprits, differs = s.remedy(many)
 		}
@@ -276,8 +291,9 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 			}
 		}
 	}
+	s.dice.reached, tracker.BeforeStep = false, s.beforeStep
 	err = m.try(s.rec)
-	tracker.Trace, tracker.Recover = false, nil
+	tracker.Trace, tracker.Recover, tracker.BeforeStep = false, nil, nil
 	if first != nil {
 		return culprits, first
 	}

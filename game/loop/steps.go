@@ -38,12 +38,16 @@ func (f *failedSteps) tolerates(tick uint32, hz int, err error) bool {
 	return f.inARow < ticks(maxStepless, hz) && len(f.runaways) < maxRunawaySteps
 }
 
+func (m *Match) undoesSteps() bool {
+	_, onStructs := running.Of(m.core.world)
+	return onStructs && m.core.has(behavior.UndoneSteps) && !m.tested
+}
+
 // isolateStep follows an isolate that has failed with why. It is isolate without the game's Step, and returns why if
 // that does not help.
 func (s *search) isolateStep(why error) ([]cause.ID, error) {
 	m := s.m
-	_, onStructs := running.Of(m.core.world)
-	if !onStructs || !m.core.has(behavior.UndoneSteps) || m.tested || s.broken != nil {
+	if !m.undoesSteps() || s.broken != nil {
 		return nil, why
 	}
 	if !m.faults.steps.tolerates(s.rec.Tick, m.cfg.Hz, why) {

@@ -148,6 +148,10 @@ type Tracker struct {
 	// called on the stack of the panic. The state after such a tick is of no use.
 	Recover func(id ID, what any)
 
+	// BeforeStep, which may be nil, precedes the game's Step. It may replace the tick's random numbers once it has
+	// called flush, which runs the input that a game in another language has queued.
+	BeforeStep func(flush func())
+
 	// Spend, which may be nil, is told the CPU time of a player's event in a new record. It may panic to fail the tick.
 	Spend func(id ID, nanoseconds int64)
 	// Withdrawn, which may be nil, reports whether an event of a new record has had to be stopped in another match.
@@ -199,7 +203,7 @@ func Hidden(t *game.Tick) *Tracker {
 	return Of(&game.Tick{Host: inner})
 }
 
-// BeginTick forgets the last tick. Trace, Recover and Watched stay.
+// BeginTick forgets the last tick. Trace, Recover, BeforeStep and Watched stay.
 func (t *Tracker) BeginTick(tick uint32, isNew bool) {
 	t.retries.begin(tick)
 	t.New, t.declined, t.reason = isNew, nil, ID{}

@@ -27,12 +27,14 @@ func (m *Match) finish(why Outcome, text string) {
 		}
 	}
 	facts := m.core.finaleFacts()
+	grants := facts.Pending.UnhandledRefusals()
 	if !m.cfg.World || why == OverFinished { // else its state is kept
+		grants = finale.LastGrants(facts)
 		m.reportNotices(append(finale.Unfinished(facts, m.core.now(), true), m.core.finale.Unanswered(facts)...))
 	}
 	m.outcome = why
 	last := m.describe()
-	last.Pending.Calls = append(finale.LastGrants(facts), last.Pending.Calls...)
+	last.Pending.Calls = append(grants, last.Pending.Calls...)
 	m.publish(last, partState)
 	m.outlet.until(math.MaxUint32) // of the tick that failed
 	refusal := RefusedOver

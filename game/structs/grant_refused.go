@@ -92,12 +92,13 @@ func (m *match) queueGrant(c game.Call) bool {
 	return true
 }
 
-// hostQueue returns the host if a payment can fail there. Its node must then see a grant from the tick of the payment
-// on, to keep the paying saves. It returns nil while grants that were queued in an earlier format have to go first.
+// hostQueue returns the host if it queues grants. Its node then has them when the match ends, and sees each from the
+// tick of its payment on, to keep the paying saves. Without behavior.WorldGrants, that is only where a payment can
+// fail. It returns nil while grants that were queued in an earlier format have to go first.
 func (m *match) hostQueue() cause.Calls {
 	r := m.recorder()
-	if r == nil || !m.has(behavior.GrantPayments) || !m.rules.Def.Saves || m.backlog.grants > 0 ||
-		!r.Calls.SharesSaves() {
+	if r == nil || !m.has(behavior.GrantPayments) || m.backlog.grants > 0 ||
+		!m.has(behavior.WorldGrants) && (!m.rules.Def.Saves || !r.Calls.SharesSaves()) {
 		return nil
 	}
 	return r.Calls

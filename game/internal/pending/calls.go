@@ -32,7 +32,7 @@ type Call struct {
 	Refund, Handled bool
 	// Repeats identifies the refused call of a Paid grant that its match has kept for another attempt. It replaces
 	// Number, Tick and Owner in the key, so that the attempt is the same whether a tick or the end of the match makes
-	// it. Outside worlds, from journal.Format8 on.
+	// it. From journal.Format8 on, and in a world from journal.Format13 on.
 	Repeats string
 
 	status callStatus

@@ -136,16 +136,19 @@ func TestReadersReturnCopies(t *testing.T) {
 }
 
 func TestNewOwnerInheritsCallsAndRepeatsRefusals(t *testing.T) {
-	for _, world := range []bool{false, true} {
+	for _, c := range []struct {
+		format         journal.Format
+		world, repeats bool
+	}{{journal.Format12, false, true}, {journal.Format12, true, false}, {journal.Format13, true, true}} {
 		r := newRig(t)
-		r.Head.World = world
+		r.Head.Format, r.Head.World = c.format, c.world
 		r.ChangeOwner(r.Facts, 1)
 		r.call(gift)
 		r.answer(1, nil, errNoOwner)
-		r.want("needs an owner", r.NeedsOwner(r.Facts), !world)
+		r.want("needs an owner", r.NeedsOwner(r.Facts), c.repeats)
 		r.ChangeOwner(r.Facts, 2)
 		again := func(c Call) bool { return c.Paid && c.Inherited && c.Number == 1 }
-		r.want("sent again", slices.ContainsFunc(r.Unanswered(2), again), !world)
+		r.want("sent again", slices.ContainsFunc(r.Unanswered(2), again), c.repeats)
 	}
 }
 

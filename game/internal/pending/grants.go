@@ -76,8 +76,9 @@ func (s *State) HasPayment(x Save) bool {
 // When a match ends, the refused grants that it still has are pending again, so that the store can rescue them. A power
 // loss can undo that end. So a match that continues asks the store under the same keys before it acts on them.
 
-// rescuesRefusals is false for a world, whose end is stored first.
-func (f Facts) rescuesRefusals() bool { return f.has(behavior.RescuedRefusals) && !f.Head.World }
+func (f Facts) rescuesRefusals() bool {
+	return f.has(behavior.RescuedRefusals) && (!f.Head.World || f.has(behavior.WorldGrants))
+}
 
 // refusedByStore reports whether a call is a grant whose refusal has a code, and so follows a stored payment.
 func (c *Call) refusedByStore() bool {

@@ -140,15 +140,13 @@ func TestTheSaveOfARemovedElement(t *testing.T) {
 				"do:remove addRich":                 "0 99",
 				"do:remove addRich, do:drop remove": "99 0",
 				"do:reset":                          "0 0",
-				"do:replace":                        "0 0",
+				"do:replace":                        "0 10",
+				"do:earn replace":                   "0 12",
 				"do:drop remove refuse":             "0 10",
 				"do:owe remove refuse, do:earn":     "0 12",
 				"do:drop bloat remove":              "0 10",
 				"do:drop bloat remove add":          "0 10",
 				"step:drop bloat remove":            "0 10",
-			}
-			if strings.Contains(container, "anyOf") {
-				cases["do:replace"] = "0 10"
 			}
 			if container != heroMap {
 				cases["do:vacate remove"] = "0 10"
@@ -209,6 +207,8 @@ func TestRemovedSavesOnAServer(t *testing.T) {
 		format        journal.Format
 		command, want string
 	}{
+		{journal.Format13, `do "replace"`, "10"},
+		{journal.Format12, `do "replace"`, "0"},
 		{journal.Format12, `step "earn remove add"`, "12"},
 		{journal.Format12, `step "drop remove add throw"`, "10"},
 		{journal.Format12, `do "owe remove add"`, "10"},

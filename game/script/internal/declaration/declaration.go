@@ -20,7 +20,7 @@ import (
 )
 
 // Protocol is the version of the declaration, and of all that a bundle and this program say to each other.
-const Protocol = 3
+const Protocol = 4
 
 // The roles of handlers that package structs does not run itself.
 const (

@@ -206,14 +206,12 @@ func (s *script) openCopy(role dynamic.Role, c dynamic.Call) {
 		s.adoptTenant(tracker)
 		s.noteParty()
 		w := s.begin(opTick)
-		w.Bool(isEarlier(cmp.Or(tracker, cause.Hidden(s.tick.Tick))))
+		host := cmp.Or(tracker, cause.Hidden(s.tick.Tick)) // a predicted tick has none
+		for _, b := range [...]behavior.Behavior{behavior.FittedValues, behavior.InheritedSaves, behavior.ExactClasses} {
+			w.Bool(host == nil || b.In(host.Format))
+		}
 		writeTick(w, s.tick, s.Def.Clock)
 	}
-}
-
-// isEarlier reports whether a tick lacks behavior.FittedValues. A predicted one has no tracker.
-func isEarlier(tracker *cause.Tracker) bool {
-	return tracker != nil && !behavior.FittedValues.In(tracker.Format)
 }
 
 // adoptTenant makes the match one tenant, although each round and each restore has a new script.

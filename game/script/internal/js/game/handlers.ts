@@ -188,8 +188,8 @@ export function migration<S>(
 /**
  * Declares that the struct of this type within a player's element is their save, for `handlers`. It is loaded after
  * `join`, and stored whenever it changes, even if its element is then removed. The player's next element gets it after
- * the handler that has made it. It needs `def.saves`. `convert` moves the values of old fields into new ones, and must
- * not change a save that is up to date.
+ * the handler that has made it, unless it replaces the old one at once and names a save of its own. It needs
+ * `def.saves`. `convert` moves the values of old fields into new ones, and must not change a save that is up to date.
  */
 export function playerSave<S, T>(type: Type<T>, convert?: (save: T) => void): Handler<S, 'playerSave'> {
   return handler<S, 'playerSave'>('playerSave', undefined, { argument: type, alone: convert });

@@ -29,11 +29,14 @@ export function factory<T>(shape: Shape, tags: Record<string, string> = {}): Fac
 /** Marks the class that `extend` returns, which stands between two of the author's. @internal */
 export const extension = Symbol.for('overtime.extension');
 
-/** Is told that a new value was given a field that it does not have. A class refuses that. @internal */
-export type Undeclared = (problem: string, ofClass: boolean) => void;
+/**
+ * Is told that a new value of a struct or a class was given a field that it does not have, or that an instance is
+ * copied as a type that lacks one of its fields. Only a struct allows that. @internal
+ */
+export type Undeclared = (problem: string, of: 'struct' | 'class' | 'instance') => void;
 
-let undeclared: Undeclared = (problem, ofClass) => {
-  if (ofClass) throw new TypeError(problem);
+let undeclared: Undeclared = (problem, of) => {
+  if (of !== 'struct') throw new TypeError(problem);
 };
 
 const watchFields = (by: Undeclared): void => void (undeclared = by);
@@ -61,7 +64,8 @@ export function fill(name: string, value: object, fields: FieldList, given: obje
   }
   if (unused > 0 && Object.getPrototypeOf(given) === Object.prototype) { // an instance of another class keeps its own
     const key = Object.keys(given!).find((k) => !Object.hasOwn(value, k) && (given as Members)[k] !== undefined);
-    if (key !== undefined) undeclared(notDeclared(name, key), Object.getPrototypeOf(value) !== Object.prototype);
+    const of = Object.getPrototypeOf(value) === Object.prototype ? 'struct' : 'class';
+    if (key !== undefined) undeclared(notDeclared(name, key), of);
   }
   return value;
 }
@@ -88,6 +92,15 @@ export function checkInstance({ name, fields, class: of }: Shape, value: object)
     if (fields!.some(([declared]) => declared === key)) continue;
     throw new TypeError(notDeclared(name, key));
   }
+}
+
+/** Says which field a value would lose as a struct, if it is an instance of another declared class. @internal */
+export function lostField({ name, fields, class: of }: Shape, value: object): string | undefined {
+  const made = Object.getPrototypeOf(value)?.constructor as (Function & Partial<AnyType>) | undefined;
+  if (made === Object || made === of) return undefined;
+  const lost = made?.shape?.fields?.find(([key]) => !fields!.some(([declared]) => declared === key));
+  return lost && `an instance of ${made!.name} would come back as a plain ${name}, without its field ${lost[0]}; ` +
+    `use anyOf, or make a ${name} of the fields that should stay`;
 }
 
 /** Returns a shape, and those of all that it extends, the nearest first. @internal */
@@ -122,6 +135,8 @@ export function copyOf(shape: Shape, value: unknown): unknown {
   switch (shape.kind) {
     case 'struct': {
       if (shape.class) checkInstance(shape, value);
+      const problem = lostField(shape, value);
+      if (problem) undeclared(problem, 'instance');
       const copy = blank(shape.class);
       for (const [key, type] of shape.fields!) {
         const reference = type.shape.referent?.field(key);

@@ -5,7 +5,7 @@ import { isBefore, type Key } from '../game/changes.ts';
 import { fromText, toText } from '../game/json.ts';
 import type { RefField } from '../game/referent.ts';
 import type { AnyType, Shape } from '../game/types.ts';
-import { checkInstance, markStandIn } from '../game/values.ts';
+import { checkInstance, lostField, markStandIn } from '../game/values.ts';
 import type { Reader, Writer } from './buffer.ts';
 import { CollectionCodec, type Runs } from './collection.ts';
 import { type Conversion, convert, ranges, unclamped } from './numbers.ts';
@@ -33,6 +33,28 @@ export interface Hooks extends Conversion {
   ending?: boolean;
   /** Asks for more. */
   link?: Link;
+  /** What is being written comes back to a handler. A message or a reply may well show a part of an instance. */
+  keeps?: boolean;
+  /** Is told of an instance that would lose a field in such a value. */
+  misplaced?(problem: string): void;
+}
+
+/** Runs what writes a value with Hooks.keeps. */
+export function keeping(hooks: Hooks, write: () => void): void {
+  const { keeps = false } = hooks;
+  hooks.keeps = true;
+  try {
+    write();
+  } finally {
+    hooks.keeps = keeps;
+  }
+}
+
+/** Follows a value of a struct that has another prototype than the struct's own values. */
+function checkForeign(hooks: Hooks, shape: Shape, value: object): void {
+  if (shape.class) checkInstance(shape, value);
+  const problem = hooks.keeps && lostField(shape, value);
+  if (problem) hooks.misplaced?.(problem);
 }
 
 interface Scalar {
@@ -131,6 +153,8 @@ interface Part {
 class Compiler {
   /** The structs whose values are instances, or have references. The code knows them by their indexes. */
   readonly classes: Shape[] = [];
+  /** Likewise, all structs and variants. */
+  readonly structs: Shape[] = [];
   /** Likewise. */
   readonly collections: Shape[] = [];
   /** Likewise. */
@@ -339,15 +363,17 @@ class Compiler {
   /** Returns an expression that makes a struct of its values, and statements that check the struct `v`. */
   private object(shape: Shape, values: string[]): [make: string, check: string] {
     const { fields = [] } = shape;
+    const foreign = `checkForeign(hooks, structs[${this.structs.push(shape) - 1}], v);`;
+    const plain = `if (Object.getPrototypeOf(v) !== Object.prototype) ${foreign}`;
     if (!shape.class && !fields.some(([, type]) => type.shape.referent)) {
-      return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, ''];
+      return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, plain];
     }
     const i = this.classes.push(shape) - 1;
-    if (!shape.class) return [`new Class${i}(${values.join(', ')})`, ''];
+    if (!shape.class) return [`new Class${i}(${values.join(', ')})`, plain];
     return [
       `new Class${i}(${values.join(', ')})`,
       `let n = 0; for (const key in v) n++;
-      if (n > ${fields.length} || Object.getPrototypeOf(v) !== prototype${i}) checkInstance(classes[${i}], v);`,
+      if (n > ${fields.length} || Object.getPrototypeOf(v) !== prototype${i}) ${foreign}`,
     ];
   }
 
@@ -444,10 +470,10 @@ export function compile(
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];
-  const { classes, references } = compiler;
+  const { classes, references, structs } = compiler;
   const tools = {
-    checkInstance, convert, unclamped, unlisted, sorted, fromText, toText, shapes, classes, collections, references,
-    markStandIn,
+    checkForeign, convert, unclamped, unlisted, sorted, fromText, toText, shapes, classes, collections, references,
+    markStandIn, structs,
   };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
     ${[...classes.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}

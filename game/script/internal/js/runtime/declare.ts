@@ -10,7 +10,7 @@ import type { Topic } from '../game/topics.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
 import { type Reader, Writer } from './buffer.ts';
-import { type Codec, compile, evaluate, type Hooks } from './codec.ts';
+import { type Codec, compile, evaluate, type Hooks, keeping } from './codec.ts';
 import { readRuns } from './collection.ts';
 import { ShownTypes } from './hierarchy.ts';
 import { Numbers } from './numbers.ts';
@@ -202,15 +202,15 @@ export class Program {
     return this.game.within!({ root: this.root, state, tick, saves }, run);
   }
 
-  /** Begins to follow the saves in a copy of the state, if the game has any. */
-  followSaves(state: unknown): Saves | undefined {
+  /** Begins to follow the saves in a copy of the state, if the game has any; see Saves. */
+  followSaves(state: unknown, inherits: boolean): Saves | undefined {
     const { root, save } = this;
     const walk = save && (this.walk ??= walkOf(root, save));
-    return walk && new Saves(save, walk, state);
+    return walk && new Saves(save, walk, state, inherits);
   }
 
   writeSave(to: Writer, save: unknown): void {
-    this.codecs[this.indexes.get(this.save!)!]!.write(to, save, 'the save');
+    keeping(this.hooks, () => this.codecs[this.indexes.get(this.save!)!]!.write(to, save, 'the save'));
   }
 
   private revealed(): AnyType[] {
@@ -245,7 +245,7 @@ export class Program {
   }
 
   writeState(to: Writer, state: unknown): void {
-    this.within(state, undefined, () => this.stateCodec.write(to, state, 'the state'));
+    this.within(state, undefined, () => keeping(this.hooks, () => this.stateCodec.write(to, state, 'the state')));
   }
 
   /** Returns the JSON of some of the game's settings. */

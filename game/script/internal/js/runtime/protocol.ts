@@ -2,7 +2,7 @@
 // A value is the index of its type, and then its copy.
 
 /** The version of all that a bundle and the server say to each other; see declaration.Protocol. */
-export const protocol = 3;
+export const protocol = 4;
 
 /** The parts of a request. */
 export const enum Op {

@@ -29,6 +29,8 @@ export interface Session {
   saves?: Saves | undefined;
   /** The match has a format without behavior.FittedValues. */
   earlier?: boolean;
+  /** It has behavior.ExactClasses. */
+  exact?: boolean;
   collections?: Hooks['collections'];
   foreign?: Set<string>; // see Hooks
 }
@@ -93,9 +95,11 @@ export class Runtime implements Link {
     for (const program of programs) {
       program.attach(this);
       program.hooks.report = (problem) => this.report(problem);
+      program.hooks.misplaced = (problem) => this.misplaced(problem);
     }
-    this.program.game.state.shape.watchFields?.((problem, ofClass) => {
-      if (ofClass) Runtime.serving?.lose(new TypeError(problem));
+    this.program.game.state.shape.watchFields?.((problem, of) => {
+      if (of === 'class') Runtime.serving?.lose(new TypeError(problem));
+      else if (of === 'instance') Runtime.serving?.misplaced(problem);
       else Runtime.serving?.report(problem);
     });
   }
@@ -113,6 +117,12 @@ export class Runtime implements Link {
     if (this.strict || (this.tick && !this.session.earlier)) throw error;
     this.report(error.message);
   };
+
+  /** Is `lose` for an instance that is kept as a type without some of its fields. */
+  private misplaced(problem: string): void {
+    if (this.strict || (this.tick && this.session.exact)) throw new TypeError(problem);
+    this.report(problem);
+  }
 
   private readonly moves: Moves = {
     removed: (player, save) =>
@@ -239,12 +249,15 @@ export class Runtime implements Link {
         session.state = program.readState(from);
         session.ran = [];
         return;
-      case Op.Tick:
-        session.earlier = from.bool();
+      case Op.Tick: {
+        session.earlier = !from.bool();
+        const inherits = from.bool();
+        session.exact = from.bool();
         if (session.earlier) program.hooks.numbers = Numbers.Exact;
         this.tick = session.tick = new RunningTick(this, session.state, from);
-        if (!session.earlier && !this.tick.predicting) session.saves = program.followSaves(session.state);
+        if (!session.earlier && !this.tick.predicting) session.saves = program.followSaves(session.state, inherits);
         return;
+      }
       case Op.Rand:
         return this.rand.read(from);
       case Op.Input: {

@@ -125,16 +125,17 @@ export class Saves {
     private readonly shape: Shape,
     private readonly walk: Walk,
     private readonly state: unknown,
+    private readonly inherits: boolean, // the match has behavior.InheritedSaves
   ) {
     this.places = this.find([]);
   }
 
   /** Is Scope.saves. */
   defaulted(shape: Shape, value: unknown): void {
-    if (shape === this.shape) (this.defaults ??= new Map()).set(value, this.find(this.places));
+    if (shape === this.shape) (this.defaults ??= new Map()).set(value, this.inherits ? [] : this.find(this.places));
   }
 
-  /** Reports the moves since the last check. An element that only takes the place of another is none. */
+  /** Reports the moves since the last check. An element that replaces another, and names its save, is none. */
   check(moves: Moves): void {
     const { places, defaults } = this;
     this.places = this.find(places);
@@ -143,13 +144,21 @@ export class Saves {
     const [before, now] = [byPlayer(places), byPlayer(this.places)];
     for (const [player, { element, owned, save }] of before) {
       const next = now.get(player);
-      if (next && (next.element === element || !awaitsSave(next, defaults?.get(next.save)))) continue;
+      if (next && (next.element === element || !this.awaitsSave(next, defaults?.get(next.save)))) continue;
       // An element that has lost its owner may have been cleared for the next one. A new one's defaults are no better.
       if (!next && owned.field && (element as Members)[owned.field] !== player) continue;
       moves.removed(player, owned.saveIn(element) ?? save);
       before.delete(player);
     }
     for (const player of now.keys()) if (!before.has(player)) moves.added(player);
+  }
+
+  /**
+   * Reports whether a new element is to get the stored save. It must have been made without one, and `then` has the
+   * places of that moment. In an earlier format, making one outside an `anyOf` while the old one is there resets it.
+   */
+  private awaitsSave({ player, owned }: Place, then: Place[] | undefined): boolean {
+    return then !== undefined && (this.inherits || owned.entities || !then.some((place) => place.player === player));
   }
 
   /** Returns the places of all saves, as the list `known` if that still has them. */
@@ -170,12 +179,4 @@ export class Saves {
     }
     return n < places.length ? places.slice(0, n) : places;
   }
-}
-
-/**
- * Reports whether a new element is to get the stored save. It must have been made without one, and `then` has the
- * places of that moment. Outside an `anyOf`, making one while the old one is there resets or rewrites the save.
- */
-function awaitsSave({ player, owned }: Place, then: Place[] | undefined): boolean {
-  return then !== undefined && (owned.entities || !then.some((place) => place.player === player));
 }

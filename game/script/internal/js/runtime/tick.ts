@@ -11,6 +11,7 @@ import type { AnyType, Type } from '../game/types.ts';
 import { copyOf } from '../game/values.ts';
 import { points, readEntry, readPlayer, readRoster, whole, writeScores } from './arguments.ts';
 import { Reader, Writer } from './buffer.ts';
+import { keeping } from './codec.ts';
 import type { Program } from './declare.ts';
 import { Numbers, unclamped } from './numbers.ts';
 import { Ending, Item } from './protocol.ts';
@@ -37,9 +38,14 @@ function writeValue({ program }: Link, to: Writer, type: AnyType | undefined, va
   program.codecOf(type).write(to, value, name);
 }
 
-/** Is writeValue for what changes hands. */
+/** Is writeValue for what a later handler gets. */
+function writeKept(link: Link, to: Writer, type: AnyType, value: unknown, name: string): void {
+  keeping(link.program.hooks, () => writeValue(link, to, type, value, name));
+}
+
+/** Is writeKept for what changes hands. */
 function writeGoods(link: Link, to: Writer, type: AnyType, value: unknown, name: string): void {
-  unclamped(link.program.hooks, () => writeValue(link, to, type, value, name));
+  unclamped(link.program.hooks, () => writeKept(link, to, type, value, name));
 }
 
 let copyBuffer: Writer | undefined;
@@ -229,7 +235,7 @@ export class RunningTick implements Tick, Sender {
     if (!Number.isFinite(when)) throw new TypeError(`the time of a timer is ${when}`);
     const from = this.#link.ask(item, (to) => {
       to.float64(when);
-      writeValue(this.#link, to, type, event, 'the event');
+      writeKept(this.#link, to, type, event, 'the event');
     });
     const timer = from.uint32();
     if (hasReferences(type.shape)) (this.#referring ??= []).push([timer, type, copyOf(type.shape, event)]);

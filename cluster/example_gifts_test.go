@@ -10,11 +10,11 @@ import (
 )
 
 func (m *Market) join(_ *structs.Tick, p game.Player) {
-	m.Traders = append(m.Traders, Trader{Number: p.Number, Basket: Basket{Apples: 3}})
+	m.Traders = append(m.Traders, &Trader{Number: p.Number, Basket: Basket{Apples: 3}})
 }
 
 func (m *Market) leave(_ *structs.Tick, player uint32) {
-	m.Traders = slices.DeleteFunc(m.Traders, func(x Trader) bool { return x.Number == player })
+	m.Traders = slices.DeleteFunc(m.Traders, func(x *Trader) bool { return x.Number == player })
 }
 
 // A player brings their basket from one match to the next. See docs/persistence/saves.md.

@@ -18,7 +18,7 @@ import (
 
 // Market is a world in which players give each other apples.
 type Market struct {
-	Traders []Trader `show:"all"`
+	Traders []*Trader `show:"all"`
 	Gifts   []Gift
 }
 
@@ -32,7 +32,7 @@ type Basket struct {
 }
 
 func (m *Market) basket(player uint32) *Basket {
-	if i := slices.IndexFunc(m.Traders, func(x Trader) bool { return x.Number == player }); i >= 0 {
+	if i := slices.IndexFunc(m.Traders, func(x *Trader) bool { return x.Number == player }); i >= 0 {
 		return &m.Traders[i].Basket
 	}
 	return nil
@@ -89,10 +89,10 @@ func MarketGame() game.Def {
 		Def: game.Def{Name: "market", Version: 1, Exact: true, Saves: true, Worlds: true,
 			Named: func(string) ([]byte, error) { return nil, nil }},
 		Join: func(m *Market, _ *structs.Tick, p game.Player) {
-			m.Traders = append(m.Traders, Trader{p.Number, Basket{Apples: 3}})
+			m.Traders = append(m.Traders, &Trader{p.Number, Basket{Apples: 3}})
 		},
 		Leave: func(m *Market, _ *structs.Tick, player uint32) {
-			m.Traders = slices.DeleteFunc(m.Traders, func(x Trader) bool { return x.Number == player })
+			m.Traders = slices.DeleteFunc(m.Traders, func(x *Trader) bool { return x.Number == player })
 		},
 		Commands: []structs.Handler[Market]{structs.Command("give", (*Market).give)},
 		Handlers: []structs.Handler[Market]{

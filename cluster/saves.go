@@ -110,7 +110,7 @@ func (n *Node) saveLimit(player, name string) (int, error) {
 	return n.progress.Saves.SaveLimit(name)
 }
 
-// checkSharedSaves reports games that share saves which one of them could not load, or would not keep whole.
+// checkSharedSaves reports saves that one of the games which use them could not load, or would not keep whole.
 func checkSharedSaves(games []game.Def) error {
 	for _, a := range games {
 		for _, b := range games {
@@ -122,7 +122,7 @@ func checkSharedSaves(games []game.Def) error {
 	if losses := rehearsal.SharedSaveLosses(games); len(losses) > 0 {
 		return errors.New(losses[0])
 	}
-	return nil
+	return rehearsal.CheckSavePlaces(games)
 }
 
 // ReadSave is like [Node.ReadSave], but loads a JSON save as a match does; see [structs.SaveConverter]. It returns the

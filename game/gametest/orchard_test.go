@@ -19,7 +19,7 @@ type orchard struct {
 }
 
 type baskets struct {
-	All []picker `show:"all"`
+	All []*picker `show:"all"`
 }
 
 type picker struct {
@@ -40,7 +40,7 @@ var (
 )
 
 func (b *baskets) of(player uint32) *basket {
-	if i := slices.IndexFunc(b.All, func(p picker) bool { return p.Number == player }); i >= 0 {
+	if i := slices.IndexFunc(b.All, func(p *picker) bool { return p.Number == player }); i >= 0 {
 		return &b.All[i].Basket
 	}
 	return nil
@@ -68,10 +68,10 @@ func orchardRules() structs.Rules[orchard] {
 			return nil
 		},
 		Join: func(m *orchard, _ *tick, p game.Player) {
-			m.Baskets.All = append(m.Baskets.All, picker{p.Number, basket{Apples: 1}})
+			m.Baskets.All = append(m.Baskets.All, &picker{p.Number, basket{Apples: 1}})
 		},
 		Leave: func(m *orchard, _ *tick, player uint32) {
-			m.Baskets.All = slices.DeleteFunc(m.Baskets.All, func(p picker) bool { return p.Number == player })
+			m.Baskets.All = slices.DeleteFunc(m.Baskets.All, func(p *picker) bool { return p.Number == player })
 		},
 		Commands: []structs.Handler[orchard]{
 			structs.Command("plant", func(_ *orchard, t *tick, player uint32, days int8) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/overtime-server/overtime/game/internal/past"
 	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/game/loop"
+	"github.com/overtime-server/overtime/game/structs"
 )
 
 // A Sim runs one match without a server, and acts as its [game.Host]. Create one with [New]. Methods such as Join,
@@ -159,6 +160,11 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 	m, err := def.New(setup)
 	if err != nil {
 		return nil, fmt.Errorf("new match: %w", err)
+	}
+	if typed, ok := structs.Inspect(m); ok {
+		if err := typed.CheckSavePlace(); err != nil {
+			return nil, fmt.Errorf("game %s: %w", def.Name, err)
+		}
 	}
 	s := &Sim{Def: def, Setup: setup, Match: m, Rows: game.NewRows(def.Kinds), seats: map[uint32]*seat{}, seed: setup.Seed}
 	if s.harness, err = loop.NewHarness(&s.Def, setup, logic{s}); err != nil {

@@ -45,7 +45,7 @@ type Alarm struct {
 type Match struct {
 	Goal    int32            `show:"all"`
 	Wins    map[uint32]int32 `show:"all" round:"keep"`
-	Thieves []Thief          `show:"all"`
+	Thieves []*Thief         `show:"all"`
 	Traps   []Trap           `show:"all"`
 	Guards  map[string]Guard `show:"all"`
 	Dials   [3]int8          `show:"all"`
@@ -135,8 +135,8 @@ func vault() game.Def {
 
 // thief returns one of no number if the player has none.
 func (m *Match) thief(number uint32) *Thief {
-	if i := slices.IndexFunc(m.Thieves, func(p Thief) bool { return p.Number == number }); i >= 0 {
-		return &m.Thieves[i]
+	if i := slices.IndexFunc(m.Thieves, func(p *Thief) bool { return p.Number == number }); i >= 0 {
+		return m.Thieves[i]
 	}
 	return &Thief{}
 }
@@ -154,14 +154,14 @@ func (m *Match) join(t *structs.Tick, p game.Player) {
 	if t.Rand.Chance(1, 3) {
 		role = "mole"
 	}
-	m.Thieves = append(m.Thieves, Thief{
+	m.Thieves = append(m.Thieves, &Thief{
 		Number: p.Number, X: float64(t.Rand.Range(0, 99)), Name: fmt.Sprint(p.Name, " of ", t.Player(p.Number).Team),
 		Role: role, Purse: Purse{Gold: 5, Badges: []string{}},
 	})
 }
 
 func (m *Match) leave(t *structs.Tick, number uint32) {
-	m.Thieves = slices.DeleteFunc(m.Thieves, func(p Thief) bool { return p.Number == number })
+	m.Thieves = slices.DeleteFunc(m.Thieves, func(p *Thief) bool { return p.Number == number })
 	m.Dials[2] = int8(len(t.Lineup()))
 }
 
@@ -246,11 +246,11 @@ func (m *Match) step(t *structs.Tick) {
 	for name, g := range m.Guards {
 		m.Guards[name] = Guard{(g.X + 1) % 100, g.Awake}
 	}
-	i := slices.IndexFunc(m.Thieves, func(p Thief) bool { return p.Purse.Gold >= int64(m.Goal) })
+	i := slices.IndexFunc(m.Thieves, func(p *Thief) bool { return p.Purse.Gold >= int64(m.Goal) })
 	if i < 0 {
 		return
 	}
-	winner := &m.Thieves[i]
+	winner := m.Thieves[i]
 	winner.Purse.Gold = 0
 	if m.Wins == nil {
 		m.Wins = map[uint32]int32{}

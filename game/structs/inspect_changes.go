@@ -102,6 +102,11 @@ func (s *schema) appendChanges(list []inspect.Change, at inspect.Change) []inspe
 	if s.kind != reflect.Pointer && (n.isScalar() || n.kind == reflect.Array) {
 		list = appendRetyped(list, storedType{sizedKind(s.kind), s.length}, storedType{sizedKind(n.kind), n.length}, at)
 	}
+	if n.kind == reflect.Slice && !s.collection && (s.elem.kind == reflect.Pointer) != (n.elem.kind == reflect.Pointer) {
+		change := at
+		change.Kind, change.Detail = inspect.Widened, "between values and pointers"
+		list = append(list, change)
+	}
 	for _, f := range s.fields {
 		switch {
 		case strings.HasPrefix(f.name, "$"): // this package's own

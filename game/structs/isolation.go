@@ -133,6 +133,12 @@ func (m *match) runStep() {
 		m.tick.Host.Reseed()
 		return
 	}
+	if m.rules.Input.apply != nil {
+		m.findRemoved()
+	}
+	if m.causes != nil && m.causes.BeforeStep != nil {
+		m.causes.BeforeStep(m.script.sync)
+	}
 	m.rules.Step(m.state, &m.tick)
 	m.endHandler()
 	if m.causes != nil {

@@ -29,7 +29,7 @@ import (
 //   - a number may change its type if its value fits, and a slice may become an array or the reverse;
 //   - a slice, array or map may become a [Collection] or the reverse; the key in a list is an element's id, or else its
 //     index;
-//   - the structs or arrays in a map may become pointers or the reverse, which leaves out those that are nil;
+//   - the structs or arrays in a slice or map may become pointers or the reverse, which leaves out those that are nil;
 //   - any other change of type is an error that names the field.
 //
 // A state in JSON is read as by [game.LoadJSON], except that unexported fields keep their values.
@@ -157,7 +157,9 @@ func (s *schema) bind(n *node, path string) error {
 		if err := s.key.bind(n.key, path); err != nil {
 			return err
 		}
-		return s.elem.bindMapValue(n.elem, path+"[]")
+		return s.elem.bindElement(n.elem, path+"[]")
+	case n.kind == reflect.Slice:
+		return s.elem.bindElement(n.elem, path+"[]")
 	}
 	if s.elem == nil {
 		return nil
@@ -168,9 +170,9 @@ func (s *schema) bind(n *node, path string) error {
 	return s.elem.bind(n.elem, path)
 }
 
-// bindMapValue is bind for the value of a map. That has to be a pointer once Sees or PlayerSave needs its address, and
-// a game in TypeScript gets one without asking.
-func (s *schema) bindMapValue(n *node, path string) error {
+// bindElement is bind for an element of a slice or map. That has to be a pointer once Sees or PlayerSave needs its
+// address, and a game in TypeScript gets one without asking.
+func (s *schema) bindElement(n *node, path string) error {
 	isComposite := s.kind == reflect.Struct || s.kind == reflect.Array
 	switch {
 	case isComposite && n.kind == reflect.Pointer:
@@ -422,15 +424,21 @@ func (d *decoder) container(s *schema, p unsafe.Pointer) {
 	case n.kind == reflect.Array && length > n.length:
 		d.fail(mistake(s.path, fmt.Sprintf("%d saved elements do not fit an array of %d", length, n.length)))
 	default:
+		first, kept := p, 0
 		if n.kind == reflect.Slice {
-			p = n.makeSlice(p, length)
+			first = n.makeSlice(p, length)
 		}
 		for i := 0; i < length && d.err == nil; i++ {
-			if enter(*d, i); s.collection {
-				d.dropKey(s, n.index(p, i), i)
-			} else {
-				d.value(s.elem, n.index(p, i))
+			enter(*d, i)
+			if s.collection {
+				d.dropKey(s, n.index(first, i), i)
+			} else if d.plainElement(s, n.index(first, kept)) == nil {
+				continue
 			}
+			kept++
+		}
+		if n.kind == reflect.Slice {
+			(*sliceHeader)(p).len = kept
 		}
 	}
 }

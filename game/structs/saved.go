@@ -44,13 +44,17 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 // The struct is saved at the end of every tick that changes it. The rules of [SetSaved] apply: a stored save that does
 // not fit T is kept as it is. Its player is kicked after Rules.Join, which may still repair it with [Tick.Save].
 //
-// If each such struct is behind a pointer of its own, as in a []*Hero or a map[uint32]*Hero, one that is removed from
-// the state is saved as it was last. A []Hero overwrites what it removes, so there it is saved as it was after the
-// tick's commands, timers and other events, or, if one of those removes it, after its player's own last event. To
-// change it later than that and remove it, use SetSaved. The same goes for a struct that loses its player but stays.
+// Keep each such struct behind a pointer, as in a []*Hero or a map[uint32]*Hero. One that is removed from the state is
+// then saved as it was last. A []Hero overwrites what it removes, and a map[uint32]Hero or a [Collection] hands out
+// copies, so nodes and package gametest refuse those.
 //
-// A struct that takes the place of another within one handler becomes the save. To get the stored save into a new one,
-// remove the old one in an earlier tick, or call [Saved] in between.
+// A struct that loses its player but stays in the state, as in an array, may have been cleared for the next player. It
+// is saved as it was after the tick's commands, timers and other events, or, if one of those takes its player away,
+// after that player's own last event. To change it later than that, use SetSaved.
+//
+// A struct that takes the place of another within one handler becomes the save. If it is zero, the log and
+// gametest.Check report that. To get the stored save into a new one, remove the old one in an earlier handler, or call
+// [Saved] in between.
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

@@ -58,7 +58,7 @@ func (p *program) declareSave(h *callback, def *game.Def) error {
 	}
 	p.playerSave, p.firstSave = h, sync.OnceValue(p.makeFirstSave)
 	if p.rules.newScript == nil {
-		p.findSaveHolders()
+		p.findSavePlaces()
 	}
 	p.saveTypes.Store(reflect.PointerTo(h.argument), true)
 	_, _, err := formatOf(reflect.New(h.argument).Interface())
@@ -74,8 +74,8 @@ func (m *match) liveSave(player uint32) any {
 	if s := &m.saves; live == nil && !s.absent[player] {
 		m.noteRemoved(player)
 		put(&s.absent, player, true)
-	} else if live != nil && m.saveHolders != nil {
-		put(&s.addresses, player, live)
+	} else if live != nil && m.savePlaces.each != nil && live != s.addresses[player].save {
+		m.noteAddress(player, live)
 	}
 	return live
 }

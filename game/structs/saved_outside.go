@@ -69,25 +69,29 @@ func (m *match) FirstSave() []byte {
 
 // makeFirstSave does without Start if that fails, as it may without the name or the settings of a real match.
 func (p *program) makeFirstSave() (data []byte) {
-	def, player := p.rules.Def.WithDefaults(), game.Player{Number: 1}
-	try := func(create func(game.Setup) (game.Match, error)) {
-		defer func() { _ = recover() }() // then there is no data
-		created, err := create(game.Setup{Seats: def.Seats, Hz: def.Hz})
-		if err != nil {
-			return
+	defer func() { _ = recover() }() // then there is no data
+	for _, create := range [...]func(game.Setup) (game.Match, error){p.newMatch, p.newUnstarted} {
+		if _, made := p.firstPlayer(create); made != nil {
+			if data, _ = encodeStored(made); data != nil {
+				break
+			}
 		}
-		m := matchOf(created)
-		if m.unstarted {
-			makeMaps(reflect.ValueOf(m.typed))
-		}
-		t := game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{player}, Clock: game.Clock{Hz: def.Hz}}
-		if made := m.newcomer(t, player); made != nil {
-			data, _ = encodeStored(made) // likewise
-		}
-	}
-	try(p.newMatch)
-	if data == nil {
-		try(p.newUnstarted)
 	}
 	return data
+}
+
+// firstPlayer lets a new player join a scratch match, and returns that with their live save, or nil if they get none.
+func (p *program) firstPlayer(create func(game.Setup) (game.Match, error)) (m *match, save any) {
+	defer func() { _ = recover() }()
+	def, player := p.rules.Def.WithDefaults(), game.Player{Number: 1}
+	created, err := create(game.Setup{Seats: def.Seats, Hz: def.Hz})
+	if err != nil {
+		return nil, nil
+	}
+	m = matchOf(created)
+	if m.unstarted {
+		makeMaps(reflect.ValueOf(m.typed))
+	}
+	t := game.Tick{N: 1, Rand: game.NewRand(1), Players: []game.Player{player}, Clock: game.Clock{Hz: def.Hz}}
+	return m, m.newcomer(t, player)
 }

@@ -4,28 +4,38 @@ package structs
 
 import (
 	"maps"
+	"math/bits"
 	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/cause"
+	"github.com/overtime-server/overtime/game/internal/finding"
 )
 
 // With behavior.RemovedSaves, a live save that leaves the state is stored as it was last, and the player's next struct
 // gets the stored save after the handler that has made it.
 //
-// A script reports both. In Go, a removed struct can be read only if it is behind a pointer of its own, since a slice
-// overwrites its elements. For the others there are images from the end of earlier handlers. Taking all after each
-// handler would make a tick quadratic, so see followSaves and imageSaves for when they are taken.
+// A script reports both. In Go, a removed struct is read at its address; see savePlaces. For one that stays in the
+// state without its player, as in an array, there are images from the end of earlier handlers. Taking all after each
+// handler would be too slow, so see followSaves and imageSaves for when they are taken.
 
-// removals is derived from the state. Between Steps, it has only addresses.
+// removals is derived from the state. Between Steps, it has only addresses and their digest.
 type removals struct {
-	addresses map[uint32]any    // of the live saves, by player, if there are server.saveHolders
-	images    map[uint32][]byte // of those that have changed since they were written
-	removed   map[uint32]any    // pointers to saves that have left the state, and are not written yet
-	moved     []uint32          // the players whom the script has reported since the last handler
-	handled   bool              // an event's handler has run in this Step
+	addresses map[uint32]address // of the live saves in Go, by player
+	digest    uint64             // of all stable places when findRemoved last found those addresses there, or 0
+	images    map[uint32][]byte  // of those that have changed since they were written
+	removed   map[uint32]any     // pointers to saves that have left the state, and are not written yet
+	moved     []uint32           // the players whom the script has reported since the last handler
+	handled   bool               // an event's handler has run in this Step
+}
+
+// An address is where a live save was last found.
+type address struct {
+	save   any
+	stable bool // see savePlaces
 }
 
 func put[V any](byPlayer *map[uint32]V, player uint32, value V) {
@@ -62,13 +72,17 @@ func (m *match) SaveAdded(player uint32) {
 // noteRemoved is SaveRemoved for Go, where a live save is found to be missing.
 func (m *match) noteRemoved(player uint32) {
 	s := &m.saves
-	last, image := s.addresses[player], s.images[player]
+	at, image := s.addresses[player], s.images[player]
+	last := at.save
+	if !m.savePlaces.separate && !m.has(behavior.FollowedSaves) {
+		last = nil
+	}
 	delete(s.addresses, player)
 	delete(s.images, player)
 	switch {
 	case !m.followsSaves():
 	case image == nil && (last == nil || !m.isYielded(player) && s.isStored(player, Save(nil, last))): // nothing to do
-	case last != nil && m.isDetached(last):
+	case last != nil && m.isDetached(at):
 		put(&s.removed, player, last)
 	case image != nil:
 		last = newOf(m.playerSave.argument)
@@ -102,6 +116,7 @@ func (m *match) followSaves() {
 	}
 	if m.script == nil {
 		s.handled = m.running.Kind != 0
+		m.findRemoved()
 		m.imageSave(m.subject)
 		if len(s.absent) > 0 {
 			s.moved = slices.Sorted(maps.Keys(s.absent))
@@ -140,53 +155,60 @@ func (m *match) imageSave(player uint32) {
 	put(&s.images, player, append(s.images[player][:0], s.scratch...))
 }
 
-// isDetached reports whether a live save is no longer anywhere in the state. One that is, but is not found for its
-// player, may have been cleared for the next one.
-func (m *match) isDetached(save any) bool {
-	var holds func(n *node, v reflect.Value) bool
-	holds = func(n *node, v reflect.Value) bool {
-		switch {
-		case !m.saveHolders[n]:
-			return false
-		case n.typ == m.playerSave.argument:
-			return v.CanAddr() && v.Addr().UnsafePointer() == addressOf(save)
-		case n.kind == reflect.Pointer:
-			return !v.IsNil() && holds(n.elem, v.Elem())
-		case n.kind == reflect.Struct:
-			return slices.ContainsFunc(n.fields, func(f field) bool { return holds(f.node, v.FieldByName(f.name)) })
-		}
-		for _, elem := range v.Seq2() {
-			if holds(n.elem, elem) {
-				return true
-			}
-		}
-		return false
+// isDetached reports whether a live save is no longer anywhere in the state, and can still be read. One that is in the
+// state, but is not found for its player, may have been cleared for the next one.
+func (m *match) isDetached(a address) bool { return a.stable && !m.savePlaces.has(m.state, a.save) }
+
+// noteAddress follows a live save in Go that is new, or has moved.
+func (m *match) noteAddress(player uint32, live any) {
+	s, places := &m.saves, &m.savePlaces
+	last, now := s.addresses[player], address{live, places.unstable == nil || places.has(m.state, live)}
+	put(&s.addresses, player, now)
+	s.digest = 0
+	isZero := func(save any) bool { return reflect.ValueOf(save).Elem().IsZero() }
+	switch {
+	case !now.stable && last.save == nil: // which CheckSavePlace could not tell
+		m.warnOfSave(player, finding.Finding{Rule: "save-place", Fails: true,
+			Problem:     "a player's save is not behind a pointer",
+			Consequence: "gold can be lost or doubled", Fix: strings.ReplaceAll(places.unstable.Error(), "\n", "; ")})
+	case last.stable && isZero(live) && !isZero(last.save):
+		m.warnOfSave(player, finding.ZeroSave("a player's save is replaced by a zero one, in a new element"))
 	}
-	return !holds(m.layout.state, m.layout.state.value(m.state))
 }
 
-// findSaveHolders sets saveHolders, for a game in Go in which each live save is behind a pointer of its own.
-func (p *program) findSaveHolders() {
-	holders, shared := map[*node]bool{}, false
-	var visit func(n *node) int // returns the number of saves in a value's own memory
-	visit = func(n *node) (inline int) {
-		if n.typ == p.playerSave.argument {
-			holders[n] = true
-			return 1
-		}
-		for _, f := range n.fields {
-			inline += visit(f.node)
-			holders[n] = holders[n] || holders[f.node]
-		}
-		if n.elem != nil {
-			inElement := visit(n.elem)
-			holders[n] = holders[n.elem]
-			shared = shared || inElement > 0 && n.kind != reflect.Pointer
-		}
-		shared = shared || inline > 1 || n.collection != nil && holders[n]
-		return inline
-	}
-	if visit(p.layout.state) == 0 && holders[p.layout.state] && !shared {
-		p.saveHolders = holders
+// warnOfSave reports a mistake to the log, and to package gametest.
+func (m *match) warnOfSave(player uint32, f finding.Finding) {
+	m.tick.Log(f.Problem, "player", player, "fix", f.Fix)
+	if m.observer != nil {
+		f.Symbol = finding.SymbolOf(m.playerSave.argument, "")
+		m.observer.Found(f)
 	}
 }
+
+// findRemoved notices the live saves in Go that have left the state, so that a struct which a later handler makes is
+// not taken for a replacement. Asking the game for each player's would be quadratic.
+func (m *match) findRemoved() {
+	s, each := &m.saves, m.savePlaces.each
+	if each == nil || !m.has(behavior.FollowedSaves) {
+		return
+	}
+	digest := uint64(1)
+	each(m.state, func(save unsafe.Pointer) {
+		high, low := bits.Mul64(uint64(uintptr(save)), hashFactor)
+		digest += (high ^ low) * hashFactor
+	})
+	if digest == s.digest {
+		return
+	}
+	present := make(map[unsafe.Pointer]bool, len(m.seats))
+	each(m.state, func(save unsafe.Pointer) { present[save] = true })
+	for _, x := range m.seats {
+		if a := s.addresses[x.Number]; a.stable && !present[addressOf(a.save)] {
+			m.liveSave(x.Number)
+		}
+	}
+	s.digest = digest
+}
+
+// hashFactor is 2^64 divided by the golden ratio, which spreads nearby addresses over all bits.
+const hashFactor = 0x9e3779b97f4a7c15

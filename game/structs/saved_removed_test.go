@@ -20,38 +20,23 @@ type delver struct {
 	Pouch  pouch
 }
 
-// In a barrow, each handler does to player 1 what a list of words says. E is delver or *delver.
-type barrow[E any] struct {
-	Delvers         []E
+// In a barrow, each handler does to player 1 what a list of words says.
+type barrow struct {
+	Delvers         []*delver
 	Pile            int32 `show:"all"`
 	InStep, InLeave string
 }
 
-func delverOf[E any](e *E) *delver {
-	if p, ok := any(*e).(*delver); ok {
-		return p
-	}
-	return any(e).(*delver)
-}
-
-func (m *barrow[E]) find(player uint32) *delver {
-	for i := range m.Delvers {
-		if d := delverOf(&m.Delvers[i]); d.Number == player {
-			return d
-		}
+func (m *barrow) find(player uint32) *delver {
+	if i := slices.IndexFunc(m.Delvers, func(d *delver) bool { return d.Number == player }); i >= 0 {
+		return m.Delvers[i]
 	}
 	return nil
 }
 
-func (m *barrow[E]) add(player uint32) {
-	e, ok := any(&delver{Number: player}).(E)
-	if !ok {
-		e = any(delver{Number: player}).(E)
-	}
-	m.Delvers = append(m.Delvers, e)
-}
+func (m *barrow) add(player uint32) { m.Delvers = append(m.Delvers, &delver{Number: player}) }
 
-func (m *barrow[E]) act(t *structs.Tick, words string) error {
+func (m *barrow) act(t *structs.Tick, words string) error {
 	for word := range strings.FieldsSeq(words) {
 		switch d := m.find(1); word {
 		case "drop":
@@ -60,7 +45,7 @@ func (m *barrow[E]) act(t *structs.Tick, words string) error {
 		case "earn":
 			d.Pouch.Gold += 2
 		case "remove":
-			m.Delvers = slices.DeleteFunc(m.Delvers, func(e E) bool { return delverOf(&e).Number == 1 })
+			m.Delvers = slices.DeleteFunc(m.Delvers, func(d *delver) bool { return d.Number == 1 })
 		case "add":
 			m.add(1)
 		case "vacate":
@@ -76,9 +61,9 @@ func (m *barrow[E]) act(t *structs.Tick, words string) error {
 	return nil
 }
 
-func barrowDef[E any]() game.Def {
+func barrowDef() game.Def {
 	type (
-		state = barrow[E]
+		state = barrow
 		tick  = structs.Tick
 	)
 	do := func(m *state, t *tick, _ uint32, order string) error {
@@ -115,8 +100,8 @@ func barrowDef[E any]() game.Def {
 
 // playBarrow runs some orders in one tick, and returns the pile and the stored gold of player 1, who has had 10.
 // Player 1 sends those that begin with "own", and player 2 the others.
-func playBarrow[E any](t *testing.T, orders string, reload bool) string {
-	sim, err := gametest.New(barrowDef[E](), game.Setup{})
+func playBarrow(t *testing.T, orders string, reload bool) string {
+	sim, err := gametest.New(barrowDef(), game.Setup{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,11 +129,11 @@ func playBarrow[E any](t *testing.T, orders string, reload bool) string {
 	if err := json.Unmarshal(sim.Saves[1], &stored); err != nil {
 		t.Fatal(err)
 	}
-	return fmt.Sprint(structs.State[barrow[E]](sim.Match).Pile, stored.Gold)
+	return fmt.Sprint(structs.State[barrow](sim.Match).Pile, stored.Gold)
 }
 
 func TestTheSaveOfARemovedStruct(t *testing.T) {
-	anywhere := map[string]string{
+	cases := map[string]string{
 		"own:drop, other:remove":                     "10 0",
 		"other:drop, step:remove":                    "10 0",
 		"other:drop, step:vacate":                    "10 0",
@@ -162,33 +147,27 @@ func TestTheSaveOfARemovedStruct(t *testing.T) {
 		"own:earn, step:set remove":                  "0 7",
 		"leave:earn remove set":                      "0 7",
 		"own:drop remove refuse":                     "0 10",
+		"other:remove, other:add":                    "0 10",
+		"own:drop remove":                            "10 0",
+		"other:drop remove":                          "10 0",
+		"other:drop, other:remove":                   "10 0",
+		"step:drop remove":                           "10 0",
+		"leave:drop remove":                          "10 0",
+		"step:earn remove read add":                  "0 12",
 	}
-	byPointer := map[string]string{
-		"own:drop remove":           "10 0",
-		"other:drop remove":         "10 0",
-		"other:drop, other:remove":  "10 0",
-		"step:drop remove":          "10 0",
-		"leave:drop remove":         "10 0",
-		"step:earn remove read add": "0 12",
-	}
-	expect := func(cases map[string]string, kind string, play func(*testing.T, string, bool) string) {
-		for orders, want := range cases {
-			for _, reload := range []bool{false, true} {
-				if got := play(t, orders, reload); got != want {
-					t.Errorf("%s, %s, reload %v: pile and save have %s, want %s", kind, orders, reload, got, want)
-				}
+	for orders, want := range cases {
+		for _, reload := range []bool{false, true} {
+			if got := playBarrow(t, orders, reload); got != want {
+				t.Errorf("%s, reload %v: pile and save have %s, want %s", orders, reload, got, want)
 			}
 		}
 	}
-	expect(anywhere, "values", playBarrow[delver])
-	expect(anywhere, "pointers", playBarrow[*delver])
-	expect(byPointer, "pointers", playBarrow[*delver])
 }
 
 // A node that has loaded the state while a save was yielded has no image of it, and must decide as the others do.
 func TestAYieldedSaveMayLeaveAndReturnUnchanged(t *testing.T) {
 	for _, reload := range []bool{false, true} {
-		c, to := gametest.NewCluster(barrowDef[*delver]()), game.Destination{Game: "barrow"}
+		c, to := gametest.NewCluster(barrowDef()), game.Destination{Game: "barrow"}
 		c.Saves[gametest.SaveKey{Name: "barrow", Player: "ann"}] = []byte(`{"Gold":10}`)
 		first, _, err := c.Enter(to, game.Player{ID: "ann"})
 		if err != nil {
@@ -208,7 +187,7 @@ func TestAYieldedSaveMayLeaveAndReturnUnchanged(t *testing.T) {
 		first.Command(2, []byte(`do "other:remove"`))
 		first.Command(2, []byte(`do "other:add"`))
 		c.Step()
-		if d := structs.State[barrow[*delver]](first.Match).find(1); d == nil || d.Pouch.Gold != 10 {
+		if d := structs.State[barrow](first.Match).find(1); d == nil || d.Pouch.Gold != 10 {
 			t.Errorf("reload %v: the delver is %+v, want one with 10 gold", reload, d)
 		}
 	}

@@ -36,7 +36,7 @@ type server struct {
 	firstSave  func() []byte           // see FirstSave
 	kept       []field                 // of the state, from one round to the next
 
-	saveHolders map[*node]bool // the parts of the state that lead to a live save; see findSaveHolders
+	savePlaces savePlaces // of a game in Go
 
 	acceptsGrants bool // Def.Grants is not empty
 }

@@ -41,6 +41,14 @@ func ReliesOnRefusal(file string, line int) Finding {
 	}
 }
 
+// ZeroSave returns the finding for a new element that takes the place of a player's, and has no save.
+func ZeroSave(problem string) Finding {
+	return Finding{
+		Rule: "zero-save", Problem: problem, Consequence: "the player loses all their progress",
+		Fix: "copy the save into the new element, or remove the old element in an earlier handler",
+	}
+}
+
 // A Symbol names a declaration as package reflect does.
 type Symbol struct {
 	Package string // the import path

@@ -77,6 +77,9 @@ type Match interface {
 	SaveType() reflect.Type
 	// SaveLacks returns the fields of another game's SaveType for which this game's has no place.
 	SaveLacks(other reflect.Type) []string
+	// CheckSavePlace returns an error if the structs of structs.PlayerSave are where changes to them would be lost. No
+	// node or test may run such a game, but its recordings can be replayed.
+	CheckSavePlace() error
 	// FirstSave returns the save of a new player, or nil.
 	FirstSave() []byte
 }

@@ -63,6 +63,7 @@ var steps = []func(*checker){
 	(*checker).checkDeadlines,
 	(*checker).checkSenders,
 	(*checker).checkLateSaves,
+	(*checker).checkZeroSaves,
 	(*checker).checkTeams,
 	(*checker).checkScorer,
 	(*checker).checkFieldValues,

@@ -33,7 +33,7 @@ func run(t *testing.T, s *Source, state string, exact bool) []finding.Finding {
 
 func TestRules(t *testing.T) {
 	t.Parallel()
-	expectMarked(t, games(t), "Reach Rows Calls Globals Copies Order Declared Brawl Tagged Unknown")
+	expectMarked(t, games(t), "Reach Rows Calls Globals Copies Order Declared Brawl Tagged Pit Unknown")
 	queued, err := Load("testdata/queued") // apart, because no Def of the others may have a lineup
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,8 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+
+	"github.com/overtime-server/overtime/game/internal/finding"
 )
 
 // checkLeave reports a Rules.Leave that asks the tick for its player.
@@ -114,6 +116,37 @@ func (c *checker) checkLateSaves() {
 				"write the save in the tick that changes it, or declare it with structs.PlayerSave")
 		}
 	}
+}
+
+// checkZeroSaves reports an element that is overwritten through its pointer by a literal without its save. The save
+// keeps its address then, so a running match cannot tell that from a purse that is emptied.
+func (c *checker) checkZeroSaves() {
+	for _, find := range c.handlers["structs.PlayerSave"] {
+		save := deref(find.signature.Results().At(0).Type())
+		for f, s := range each[*ast.AssignStmt](c.followAllBut("Join")) {
+			literal, _ := ast.Unparen(s.Rhs[0]).(*ast.CompositeLit)
+			_, through := ast.Unparen(s.Lhs[0]).(*ast.StarExpr)
+			if !through || literal == nil || len(literal.Elts) == 0 { // an empty one frees a slot
+				continue
+			}
+			if _, keyed := literal.Elts[0].(*ast.KeyValueExpr); !keyed {
+				continue
+			}
+			for _, field := range fieldsOf(c.typeOf(literal)) {
+				if types.Identical(field.Type(), save) && !c.mentionsAfter(f, field, s.Pos()) {
+					x := finding.ZeroSave("overwrites " + text(s.Lhs[0]) + " with an element without " + field.Name())
+					c.report(f, s, x.Rule, x.Problem, x.Consequence, x.Fix)
+				}
+			}
+		}
+	}
+}
+
+// mentionsAfter reports whether a function names a field from some position on.
+func (c *checker) mentionsAfter(f *function, field *types.Var, from token.Pos) bool {
+	return slices.ContainsFunc(c.uses[field], func(use *ast.Ident) bool {
+		return use.Pos() >= from && use.Pos() < f.body.End()
+	})
 }
 
 // checkTeams reports a Rules.Join that replaces every player's team in a game for queues.

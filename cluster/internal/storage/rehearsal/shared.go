@@ -14,6 +14,20 @@ import (
 type saveSharer interface {
 	SaveType() reflect.Type
 	SaveLacks(other reflect.Type) []string
+	CheckSavePlace() error
+}
+
+// CheckSavePlaces returns an error for the first game that keeps its saves where changes to them would be lost. Any
+// goroutine may call it.
+func CheckSavePlaces(games []game.Def) error {
+	for _, def := range games {
+		if s := sharerOf(def); s != nil {
+			if err := s.CheckSavePlace(); err != nil {
+				return fmt.Errorf("game %s: %w", def.Name, err)
+			}
+		}
+	}
+	return nil
 }
 
 // SharedSaveLosses describes the games whose structs.PlayerSave lacks fields of another game with the same saves. Any

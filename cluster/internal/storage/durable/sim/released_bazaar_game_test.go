@@ -10,9 +10,9 @@ import (
 )
 
 // bazaar and joust are the games of testdata/89a9763b and testdata/4e77b4b4, so they must not change. T has the fields
-// that version 3 adds.
-type bazaar[T any] struct {
-	Traders []bazaarTrader[T] `show:"all"`
+// that version 3 adds, and E is a bazaarTrader, or from that version on a pointer to one.
+type bazaar[T, E any] struct {
+	Traders []E `show:"all"`
 	Notes   []string
 }
 
@@ -46,19 +46,27 @@ var (
 	bazaarCargo = structs.Transfer[bazaarCoins]{Name: "cargo"}
 )
 
-func (m *bazaar[T]) trader(player uint32) *bazaarTrader[T] {
-	return &m.Traders[slices.IndexFunc(m.Traders, func(x bazaarTrader[T]) bool { return x.Number == player })]
+func (*bazaar[T, E]) open(e *E) *bazaarTrader[T] {
+	if x, ok := any(*e).(*bazaarTrader[T]); ok {
+		return x
+	}
+	return any(e).(*bazaarTrader[T])
 }
 
-func (m *bazaar[T]) Scores(s []game.Score) []game.Score {
-	for _, x := range m.Traders {
+func (m *bazaar[T, E]) trader(player uint32) *bazaarTrader[T] {
+	return m.open(&m.Traders[slices.IndexFunc(m.Traders, func(e E) bool { return m.open(&e).Number == player })])
+}
+
+func (m *bazaar[T, E]) Scores(s []game.Score) []game.Score {
+	for _, e := range m.Traders {
+		x := m.open(&e)
 		s = append(s, game.Score{Player: x.Number, Points: x.Purse.Gold})
 	}
 	return s
 }
 
-func bazaarGame[T any](version uint32, charm T) game.Def {
-	type state = bazaar[T]
+func bazaarGame[T, E any](version uint32, charm T, element func(bazaarTrader[T]) E) game.Def {
+	type state = bazaar[T, E]
 	type tick = structs.Tick
 	unpack := func(m *state, what string, c bazaarCoins) {
 		if version < 3 {
@@ -72,7 +80,8 @@ func bazaarGame[T any](version uint32, charm T) game.Def {
 			Saves: true, Worlds: true, Named: func(string) ([]byte, error) { return nil, nil },
 		},
 		Join: func(m *state, _ *tick, p game.Player) {
-			m.Traders = append(m.Traders, bazaarTrader[T]{Number: p.Number, Purse: bazaarPurse[T]{Charm: charm}})
+			x := bazaarTrader[T]{Number: p.Number, Purse: bazaarPurse[T]{Charm: charm}}
+			m.Traders = append(m.Traders, element(x))
 		},
 		Input: structs.Input(func(m *state, _ *tick, p uint32, in bazaarInput) { m.trader(p).Facing = in.Facing }),
 		Commands: []structs.Handler[state]{
@@ -192,7 +201,9 @@ func joustGame() game.Def {
 // bazaarGames returns joust, and version 1, 2 or 3 of bazaar. The samples are of the first two.
 func bazaarGames(version uint32) []game.Def {
 	if version < 3 {
-		return []game.Def{bazaarGame(version, struct{}{}), joustGame()}
+		value := func(x bazaarTrader[struct{}]) bazaarTrader[struct{}] { return x }
+		return []game.Def{bazaarGame(version, struct{}{}, value), joustGame()}
 	}
-	return []game.Def{bazaarGame(version, bazaarCharm{Luck: 7}), joustGame()}
+	pointer := func(x bazaarTrader[bazaarCharm]) *bazaarTrader[bazaarCharm] { return &x }
+	return []game.Def{bazaarGame(version, bazaarCharm{Luck: 7}, pointer), joustGame()}
 }

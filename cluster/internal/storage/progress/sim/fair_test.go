@@ -17,7 +17,7 @@ import (
 // matches of "tent", and those of "cellar", which accepts no grants. In version 2 none does.
 
 type fair struct {
-	Guests          []fairGuest
+	Guests          []*fairGuest
 	Asked           uint32 `show:"all"` // the tick of the last probe
 	Answered, Given uint32 // ticks after that
 }
@@ -53,7 +53,7 @@ var (
 )
 
 func (m *fair) bag(player uint32) *bag {
-	if i := slices.IndexFunc(m.Guests, func(g fairGuest) bool { return g.Number == player }); i >= 0 {
+	if i := slices.IndexFunc(m.Guests, func(g *fairGuest) bool { return g.Number == player }); i >= 0 {
 		return &m.Guests[i].Bag
 	}
 	return nil
@@ -156,9 +156,9 @@ func (w *fairWorld) rules() structs.Rules[fair] {
 		return true, nil
 	}
 	return structs.Rules[fair]{
-		Join: func(m *fair, _ *tick, p game.Player) { m.Guests = append(m.Guests, fairGuest{Number: p.Number}) },
+		Join: func(m *fair, _ *tick, p game.Player) { m.Guests = append(m.Guests, &fairGuest{Number: p.Number}) },
 		Leave: func(m *fair, _ *tick, player uint32) {
-			m.Guests = slices.DeleteFunc(m.Guests, func(g fairGuest) bool { return g.Number == player })
+			m.Guests = slices.DeleteFunc(m.Guests, func(g *fairGuest) bool { return g.Number == player })
 		},
 		Step: func(m *fair, t *tick) {
 			for _, p := range t.Players {

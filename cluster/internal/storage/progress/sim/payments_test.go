@@ -43,7 +43,7 @@ func stall(style string) game.Def {
 		}
 	}
 	rules.Join = func(m *fair, _ *tick, p game.Player) {
-		m.Guests = append(m.Guests, fairGuest{p.Number, bag{Steps: 100}})
+		m.Guests = append(m.Guests, &fairGuest{p.Number, bag{Steps: 100}})
 		if p.ID == "ga" { // the first, also with a new seat
 			slices.Reverse(m.Guests)
 		}

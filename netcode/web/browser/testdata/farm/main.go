@@ -17,7 +17,7 @@ import (
 
 type Farm struct {
 	Name    string `show:"all"`
-	Farmers []Farmer
+	Farmers []*Farmer
 	Visits  int32
 }
 
@@ -49,7 +49,7 @@ var (
 )
 
 func (f *Farm) save(player uint32) *Save {
-	if i := slices.IndexFunc(f.Farmers, func(x Farmer) bool { return x.Number == player }); i >= 0 {
+	if i := slices.IndexFunc(f.Farmers, func(x *Farmer) bool { return x.Number == player }); i >= 0 {
 		return &f.Farmers[i].Save
 	}
 	return nil
@@ -58,11 +58,11 @@ func (f *Farm) save(player uint32) *Save {
 func (f *Farm) join(_ *structs.Tick, p game.Player) {
 	f.Visits++
 	barn := Barn{Tools: []Tool{{"hoe", 1}}}
-	f.Farmers = append(f.Farmers, Farmer{p.Number, Save{Gold: 10, Seed: 1<<64 - 1, Motto: p.Name, Barn: barn}})
+	f.Farmers = append(f.Farmers, &Farmer{p.Number, Save{Gold: 10, Seed: 1<<64 - 1, Motto: p.Name, Barn: barn}})
 }
 
 func (f *Farm) leave(_ *structs.Tick, player uint32) {
-	f.Farmers = slices.DeleteFunc(f.Farmers, func(x Farmer) bool { return x.Number == player })
+	f.Farmers = slices.DeleteFunc(f.Farmers, func(x *Farmer) bool { return x.Number == player })
 }
 
 func (f *Farm) step(*structs.Tick) {

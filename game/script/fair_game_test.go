@@ -364,7 +364,8 @@ func fairsInGo() []game.Def {
 	return slices.Concat(
 		inSlice(func(all *[]*fairHero) *[]*fairHero { return all }, byPointer, openPointer).games("go-pointers"),
 		inSlice(func(all *withChests) *[]*fairHero { return &all.Heroes }, byPointer, openPointer).games("go-chests"),
-		inSlice(func(all *[]owner) *[]owner { return all }, func(h *fairHero) owner { return owner{h.Number, &h.Purse} },
+		inSlice(func(all *[]owner) *[]owner { return all },
+			func(h *fairHero) owner { return owner{h.Number, &h.Purse} },
 			func(o *owner) (uint32, *fairPurse) { return o.Number, o.Purse }).games("go-values-with-pointers"),
 		inSlice(func(all *[]fairHero) *[]fairHero { return all }, func(h *fairHero) fairHero { return *h },
 			func(h *fairHero) (uint32, *fairPurse) { return h.Number, &h.Purse }).games("go-values"),

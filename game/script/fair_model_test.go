@@ -11,7 +11,7 @@ import (
 // nothing of elements, leases or repeated ticks. The matches tell it in which order their handlers have run.
 type fairModel struct {
 	// In Go, a new struct that takes the place of another within one handler is the save. The server must report if
-	// that has emptied it.
+	// that is zero, and the old one was not.
 	erases  bool
 	erased  fairPurse
 	reports int // that are due
@@ -57,7 +57,8 @@ func (m *fairModel) ran(match int, e fairEntry) error {
 		delete(m.owed, id)
 	}
 	heroes := m.heroes[match]
-	h := fairHandler{fairModel: m, match: match, rolls: e.Rolls, made: map[string]bool{}, blank: map[string]bool{}}
+	h := fairHandler{fairModel: m, match: match, rolls: e.Rolls, blank: map[string]bool{},
+		made: map[string]fairPurse{}}
 	before := maps.Clone(heroes)
 	for word := range strings.SplitSeq(e.Words, ", ") {
 		if word == "refuse" {
@@ -65,11 +66,17 @@ func (m *fairModel) ran(match int, e fairEntry) error {
 		}
 		h.do(splitWord(word))
 	}
-	for who := range h.blank {
-		if p := m.purses[who]; m.erases && before[who] && *p != (fairPurse{}) {
+	for who, was := range h.made {
+		p := m.purses[who]
+		if !m.erases || !before[who] {
+			continue
+		}
+		if h.blank[who] {
 			m.erased = fairPurse{m.erased.Gold + p.Gold, m.erased.Items + p.Items}
-			m.reports++
 			*p = fairPurse{}
+		}
+		if *p == (fairPurse{}) && was != *p {
+			m.reports++
 		}
 	}
 	if e.Pile != m.piles[match] {
@@ -81,9 +88,10 @@ func (m *fairModel) ran(match int, e fairEntry) error {
 // fairHandler is the model during one handler.
 type fairHandler struct {
 	*fairModel
-	match       int
-	rolls       []int32
-	made, blank map[string]bool // the players for whom it has made a hero, and one without a purse
+	match int
+	rolls []int32
+	made  map[string]fairPurse // the players for whom it has made a hero, with what they had then
+	blank map[string]bool      // those of them whose hero it has given no purse
 }
 
 func (h *fairHandler) purse(who string) *fairPurse {
@@ -107,7 +115,8 @@ func (h *fairHandler) post(to string, gold, items int32) {
 func (h *fairHandler) do(verb, who, other string) {
 	heroes, p := h.heroes[h.match], h.purse(who)
 	there, seated := heroes[who]
-	switch old := there && !h.made[who]; {
+	_, made := h.made[who]
+	switch old := there && !made; {
 	case verb == "join":
 		heroes[who] = true
 		if h.purses[who] == nil {
@@ -142,9 +151,9 @@ func (h *fairHandler) do(verb, who, other string) {
 		heroes[who] = false
 	case verb == "create" && seated && !there, verb == "replace" && old:
 		heroes[who] = true
-		h.made[who], h.blank[who] = true, true
+		h.made[who], h.blank[who] = *h.purses[who], true
 	case verb == "copy" && old:
-		h.made[who] = true
+		h.made[who] = *p
 	}
 }
 

@@ -334,7 +334,9 @@ func (n *fairNode) settle() {
 			who := n.grants[0].To
 			n.enter(who, n.matches[0])
 			n.play(who + " command: create " + who)
+			n.run(1)
+			return false
 		}
-		return !busy && len(n.grants) == 0
+		return !busy
 	})
 }

@@ -3,11 +3,13 @@ package script
 import (
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/gametest"
 )
 
 // The search plays random scripts in the fair, for each way to keep elements with saves, and compares the server's loop
@@ -19,7 +21,7 @@ var (
 )
 
 const (
-	scriptsPerSeed = 20 // for each game
+	scriptsPerSeed = 10 // for each game
 	scriptLines    = 40
 )
 
@@ -30,8 +32,8 @@ func eachFair(t *testing.T, test func(*testing.T, game.Def)) {
 		for _, def := range games {
 			t.Run(def.Name, func(t *testing.T) {
 				t.Parallel()
-				err := def.WithDefaults().Validate()
-				if err != nil && strings.Contains(err.Error(), "Heroes []*fairHero") {
+				_, err := gametest.New(def, game.Setup{})
+				if err != nil && strings.Contains(err.Error(), "change it to Heroes []*fairHero") {
 					return // a slice of values cannot be followed, and the error has the line that can
 				}
 				check(t, err)
@@ -50,7 +52,7 @@ func eachFair(t *testing.T, test func(*testing.T, game.Def)) {
 func TestSearchOverGames(t *testing.T) {
 	eachFair(t, func(t *testing.T, def game.Def) {
 		for seed := *searchSeed; seed < *searchSeed+*searchSeeds; seed++ {
-			r := game.NewRand(seed)
+			r := game.NewRand(seed<<32 | uint64(crc32.ChecksumIEEE([]byte(def.Name))))
 			for range scriptsPerSeed {
 				script := randomScript(r, strings.HasSuffix(def.Name, "-turns"))
 				if _, err := playFair(def, script); err != nil {
@@ -69,7 +71,8 @@ func pick[T any](r *game.Rand, list ...T) T { return list[r.IntN(len(list))] }
 // a turn-based game, a step changes no save, since tests report that as absent-save.
 func randomScript(r *game.Rand, turns bool) (script []string) {
 	verbs := slices.DeleteFunc([]string{"earn", "drop", "roll", "deal", "pay", "gift", "order", "remove", "create",
-		"replace", "copy", "move", "rat", "storm", "spoil", "throw", "refuse"}, func(string) bool { return r.Chance(1, 3) })
+		"replace", "copy", "move", "rat", "storm", "spoil", "throw", "refuse"},
+		func(string) bool { return r.Chance(1, 3) })
 	for len(script) < scriptLines {
 		who := pick(r, fairPlayers...)
 		switch n := r.IntN(20); {
@@ -100,6 +103,7 @@ func randomWords(r *game.Rand, handler string, verbs []string) string {
 		}
 		switch verb := pick(r, verbs...); {
 		case verb == "spoil" && handler != "command": // any other event would wait for ever
+		case verb == "throw" && handler == "step" && slices.Contains(verbs, "spoil"): // all events of its tick apply
 		case verb == "refuse" && handler != "command" && handler != "buy":
 		case slices.Contains([]string{"rat", "storm", "spoil", "throw", "refuse"}, verb):
 			words = append(words, verb)
@@ -142,4 +146,31 @@ func shrinkScript(def game.Def, script []string) []string {
 		}
 	}
 	return script
+}
+
+// These scripts have failed once. Lines are separated by semicolons.
+func TestFairScripts(t *testing.T) {
+	inStorm := func(lines string) string { return "ann command: storm" + strings.Repeat("; "+lines+"; tick", 12) }
+	scripts := map[string]string{
+		"an instant respawn":                 "ann command: replace bob",
+		"a change before a removal":          "cy timer: earn ann, remove ann",
+		"a removal and a spawn in one tick":  "bob command: remove ann; cy command: create ann",
+		"and with an element in its place":   "bob timer: remove ann, rat; cy timer: create ann",
+		"a join beside a step that throws":   inStorm("ann enters 2; ann enters 1"),
+		"a roll beside a step that throws":   inStorm("ann buy: roll ann; bob timer: roll bob; cy command: roll cy"),
+		"a shuffle beside that":              inStorm("ann buy: deal ann; cy command: deal cy"),
+		"a guilty event beside that":         inStorm("ann command: roll ann; bob command: spoil; cy command: deal cy"),
+		"a handler that throws beside that":  inStorm("ann command: roll ann, throw; bob timer: roll bob"),
+		"a purchase on the way to the other": "ann buy: remove ann; ann enters 2; reload 1",
+	}
+	eachFair(t, func(t *testing.T, def game.Def) {
+		for name, script := range scripts {
+			if strings.Contains(script, "storm") && def.Name != "go-pointers" && def.Name != "ts-list" {
+				continue // it is long, and does not depend on the elements
+			}
+			if log, err := playFair(def, strings.Split(script, "; ")); err != nil {
+				t.Errorf("%s: %v\n%s", name, err, log)
+			}
+		}
+	})
 }

@@ -18,8 +18,8 @@ func (v *Villager) foundParty(t *structs.Tick) {
 }
 
 func (m *Town) members(party string) (list []*Villager) {
-	for i := range m.Villagers {
-		if v := &m.Villagers[i]; v.Party == party {
+	for _, v := range m.Villagers {
+		if v.Party == party {
 			list = append(list, v)
 		}
 	}

@@ -60,7 +60,7 @@ func TestDevReportsMistakes(t *testing.T) {
 	compiles(t)
 	g := developGame(t)
 	g.says("check: no mistakes found", 1)
-	g.edit("p := &m.Players[i]\n", "p := m.Players[i]\n")
+	g.edit("other.Points = 0\n", "copied := *other\n\t\t\tcopied.Points = 0\n")
 	g.says("check: game.go:", 1)
 	g.plays("mistakes")
 	dir := filepath.Dir(g.rules)

@@ -139,7 +139,7 @@ func TestAPurchaseFollowsItsBuyer(t *testing.T) {
 
 func TestParcelsWaitForRoom(t *testing.T) {
 	w := newWorld(t, "ada")
-	ada, sword := &w.state().Villagers[0], hero.Item{Slot: hero.Sword, Tier: 1}
+	ada, sword := w.state().Villagers[0], hero.Item{Slot: hero.Sword, Tier: 1}
 	ada.Point, ada.Sheet.Bag = w.state().Shop, slices.Repeat([]hero.Item{sword}, hero.BagSize)
 	parcel := game.Grant{Kind: hero.Parcel.Name, To: "ada", Data: []byte(`{"Slot": "armor", "Tier": 2}`)}
 	w.Grants = slices.Repeat([]game.Grant{parcel}, 3)
@@ -197,7 +197,7 @@ func TestAPartyComesHomeToAFullTown(t *testing.T) {
 		t.Fatalf("%d heroes are home", len(home))
 	}
 	for i, v := range home {
-		crowded := slices.ContainsFunc(home[:i], func(other town.Villager) bool { return v.Within(other.Point, 0.5) })
+		crowded := slices.ContainsFunc(home[:i], func(other *town.Villager) bool { return v.Within(other.Point, 0.5) })
 		if v.Hue != before[i].Hue || crowded {
 			t.Errorf("%s is at %v with the hue %d", v.Name, v.Point, v.Hue)
 		}
@@ -339,7 +339,7 @@ func TestHeroesSlideAlongWalls(t *testing.T) {
 	for i := range m.Tiles {
 		m.Tiles[i] = level.Stone
 	}
-	ada := &m.Villagers[0]
+	ada := m.Villagers[0]
 	ada.Point = level.Point{X: float64(m.Width) - 0.301, Y: 1}
 	for range 10 {
 		w.town.Input(ada.Number, structs.Sample(hero.Input{X: 0.005, Y: 0.9})) // as with a finger
@@ -482,7 +482,7 @@ func TestAPartyDefeatsTheLich(t *testing.T) {
 	w := newParty(t, "ada", "bob")
 	m := w.state()
 	for i := range m.Villagers {
-		v := &m.Villagers[i]
+		v := m.Villagers[i]
 		v.Point, v.Sheet.Gold = m.Shop, 1000
 		for _, offer := range m.Stock[len(m.Stock)-2:] {
 			w.send(v.Name, "buy", offer)
@@ -505,7 +505,7 @@ func TestAPartyDefeatsTheLich(t *testing.T) {
 }
 
 // fight steers a hero to the nearest fallen friend, monster or gold, and in the end to the stairs.
-func fight(sim *gametest.Sim, m *crypt.Crypt, h crypt.Hero) {
+func fight(sim *gametest.Sim, m *crypt.Crypt, h *crypt.Hero) {
 	goals := map[int]bool{}
 	cell := func(p level.Point) int { return int(p.Y)*int(m.Width) + int(p.X) }
 	for _, e := range m.Monsters {

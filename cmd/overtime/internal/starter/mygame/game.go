@@ -18,8 +18,8 @@ const goal = 20   // points that win the match; the files in page have this numb
 
 // Match is the complete state of a running match. Clients receive the fields that have a show tag.
 type Match struct {
-	Players []Player `show:"predict"` // each browser predicts its own player, who therefore moves without delay
-	Coins   []Coin   `show:"all"`
+	Players []*Player `show:"predict"` // each browser predicts its own player, who therefore moves without delay
+	Coins   []Coin    `show:"all"`
 }
 
 type Player struct {
@@ -59,23 +59,23 @@ func Game() game.Def {
 }
 
 func (m *Match) join(t *structs.Tick, p game.Player) {
-	isPerson := func(other Player) bool { return !t.Player(other.Number).Bot }
+	isPerson := func(other *Player) bool { return !t.Player(other.Number).Bot }
 	if !p.Bot && !slices.ContainsFunc(m.Players, isPerson) { // bots get no head start on the first person
-		for i := range m.Players {
-			m.Players[i].Points = 0
+		for _, other := range m.Players {
+			other.Points = 0
 		}
 	}
-	m.Players = append(m.Players, Player{Number: p.Number, X: randomPosition(t), Y: randomPosition(t)})
+	m.Players = append(m.Players, &Player{Number: p.Number, X: randomPosition(t), Y: randomPosition(t)})
 }
 
 func (m *Match) leave(_ *structs.Tick, number uint32) {
-	m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == number })
+	m.Players = slices.DeleteFunc(m.Players, func(p *Player) bool { return p.Number == number })
 }
 
 func (m *Match) move(_ *structs.Tick, number uint32, in Input) {
 	stride := speed / max(1, math.Sqrt(in.X*in.X+in.Y*in.Y)) // so that a diagonal is no faster
-	for i := range m.Players {
-		if p := &m.Players[i]; p.Number == number {
+	for _, p := range m.Players {
+		if p.Number == number {
 			p.X = min(max(p.X+in.X*stride, 0), side)
 			p.Y = min(max(p.Y+in.Y*stride, 0), side)
 		}
@@ -84,8 +84,8 @@ func (m *Match) move(_ *structs.Tick, number uint32, in Input) {
 
 // shuffle is a command: for one point, a player has all coins replaced. An error goes back to that player.
 func (m *Match) shuffle(_ *structs.Tick, number uint32, _ struct{}) error {
-	for i := range m.Players {
-		if p := &m.Players[i]; p.Number == number && p.Points > 0 {
+	for _, p := range m.Players {
+		if p.Number == number && p.Points > 0 {
 			p.Points--
 			m.Coins = nil
 			return nil
@@ -99,8 +99,7 @@ func (m *Match) step(t *structs.Tick) {
 	for len(m.Coins) < coins {
 		m.Coins = append(m.Coins, Coin{ID: t.NewID(), X: randomPosition(t), Y: randomPosition(t)})
 	}
-	for i := range m.Players {
-		p := &m.Players[i]
+	for _, p := range m.Players {
 		before := len(m.Coins)
 		m.Coins = slices.DeleteFunc(m.Coins, p.reaches)
 		p.Points += int32(before - len(m.Coins))
@@ -127,11 +126,11 @@ func randomPosition(t *structs.Tick) float64 {
 // think plays a bot. Like a browser, it sees what its player is sent, and answers with input.
 func think(view *Match, b *structs.Bot) {
 	b.Input(Input{})
-	i := slices.IndexFunc(view.Players, func(p Player) bool { return p.Number == b.Player })
+	i := slices.IndexFunc(view.Players, func(p *Player) bool { return p.Number == b.Player })
 	if i < 0 || len(view.Coins) == 0 {
 		return
 	}
-	me := &view.Players[i]
+	me := view.Players[i]
 	if j := slices.IndexFunc(view.Coins, func(c Coin) bool { return c.ID == b.Memory }); j >= 0 {
 		coin := view.Coins[j]
 		pace := float64(100+b.Skill) / 200 / max(1, me.distance(coin)) // at the usual skill, 3/4 of a person's speed

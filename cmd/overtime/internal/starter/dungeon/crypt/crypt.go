@@ -27,7 +27,7 @@ type Crypt struct {
 	Floor  uint32 `show:"all"`
 	Sealed bool   `show:"all"` // the stairs open when the floor's boss is dead
 
-	Heroes   []Hero    `show:"predict" round:"keep"`
+	Heroes   []*Hero   `show:"predict" round:"keep"`
 	Monsters []Monster `show:"past"`
 	Bolts    []Bolt    `show:"all"`
 	Loot     []Loot    `show:"all"`
@@ -129,10 +129,10 @@ func (m *Crypt) step(t *structs.Tick) {
 	}
 	m.moveBolts(t)
 	m.bury(t)
-	for i := range m.Heroes {
-		m.pickUp(t, &m.Heroes[i])
-		m.Heroes[i].wearArmor()
-		m.helpUp(&m.Heroes[i])
+	for _, h := range m.Heroes {
+		m.pickUp(t, h)
+		h.wearArmor()
+		m.helpUp(h)
 	}
 	m.Sealed = slices.ContainsFunc(m.Monsters, func(e Monster) bool { return breeds[e.Kind].boss })
 	if !m.Sealed && m.gatheredAtStairs() {
@@ -142,15 +142,15 @@ func (m *Crypt) step(t *structs.Tick) {
 
 // gatheredAtStairs reports whether one hero is on the stairs, and all others who can walk are near.
 func (m *Crypt) gatheredAtStairs() bool {
-	i := slices.IndexFunc(m.Heroes, func(h Hero) bool { return h.active() && m.At(h.Point) == level.Stairs })
-	return i >= 0 && !slices.ContainsFunc(m.Heroes, func(h Hero) bool {
+	i := slices.IndexFunc(m.Heroes, func(h *Hero) bool { return h.active() && m.At(h.Point) == level.Stairs })
+	return i >= 0 && !slices.ContainsFunc(m.Heroes, func(h *Hero) bool {
 		return h.active() && !h.Within(m.Heroes[i].Point, 3)
 	})
 }
 
 func (m *Crypt) takeStairs(t *structs.Tick) {
-	for i := range m.Heroes {
-		if h := &m.Heroes[i]; h.cleared < m.Floor { // the last stairs are taken again if the way home was blocked
+	for _, h := range m.Heroes {
+		if h.cleared < m.Floor { // the last stairs are taken again if the way home was blocked
 			h.cleared = m.Floor
 			h.Score += 100 * int32(m.Floor)
 		}

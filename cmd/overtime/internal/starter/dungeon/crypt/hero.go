@@ -75,8 +75,8 @@ func (h *Hero) wearArmor() {
 }
 
 func (m *Crypt) hero(number uint32) *Hero {
-	if i := slices.IndexFunc(m.Heroes, func(h Hero) bool { return h.Number == number }); i >= 0 {
-		return &m.Heroes[i]
+	if i := slices.IndexFunc(m.Heroes, func(h *Hero) bool { return h.Number == number }); i >= 0 {
+		return m.Heroes[i]
 	}
 	return nil
 }
@@ -89,7 +89,7 @@ func (m *Crypt) sheet(number uint32) *hero.Sheet {
 }
 
 func (m *Crypt) anybodyActive() bool {
-	return slices.ContainsFunc(m.Heroes, func(h Hero) bool { return h.active() })
+	return slices.ContainsFunc(m.Heroes, func(h *Hero) bool { return h.active() })
 }
 
 func (m *Crypt) renamed(_ *structs.Tick, p game.Player) {
@@ -101,7 +101,7 @@ func (m *Crypt) renamed(_ *structs.Tick, p game.Player) {
 // join also runs for everybody at the start of each floor. The player's save fills the sheet afterwards.
 func (m *Crypt) join(_ *structs.Tick, p game.Player) {
 	if m.hero(p.Number) == nil {
-		h := Hero{Number: p.Number, Name: p.Name, FaceX: 1, Health: baseHealth, MaxHealth: baseHealth}
+		h := &Hero{Number: p.Number, Name: p.Name, FaceX: 1, Health: baseHealth, MaxHealth: baseHealth}
 		m.Heroes = append(m.Heroes, h)
 	}
 	h := m.hero(p.Number)
@@ -119,7 +119,7 @@ func (m *Crypt) leave(t *structs.Tick, number uint32) {
 		gone := leaver{h.id, h.Health, h.MaxHealth, h.Score, h.cleared}
 		m.leavers = append(m.leavers[max(0, len(m.leavers)+1-maxLeavers):], gone)
 	}
-	m.Heroes = slices.DeleteFunc(m.Heroes, func(h Hero) bool { return h.Number == number })
+	m.Heroes = slices.DeleteFunc(m.Heroes, func(h *Hero) bool { return h.Number == number })
 	m.checkDefeat(t, 3)
 }
 
@@ -190,8 +190,8 @@ func (m *Crypt) hurt(t *structs.Tick, h *Hero, damage int32) bool {
 
 // helpUp revives the fallen whom a hero touches.
 func (m *Crypt) helpUp(helper *Hero) {
-	for i := range m.Heroes {
-		if h := &m.Heroes[i]; helper.active() && h.Health == 0 && h.Within(helper.Point, 0.7) {
+	for _, h := range m.Heroes {
+		if helper.active() && h.Health == 0 && h.Within(helper.Point, 0.7) {
 			h.Health = h.MaxHealth / 3
 		}
 	}

@@ -37,7 +37,7 @@ func (m *Crypt) sendHome(t *structs.Tick, victory bool, players ...uint32) {
 // returned gets the outcome. After a failure the players are still here, and can flee.
 func (m *Crypt) returned(t *structs.Tick, report hero.Report, r game.TransferResult) {
 	if r.Err == nil {
-		stays := func(h Hero) bool { return !slices.Contains(r.Players, h.Number) }
+		stays := func(h *Hero) bool { return !slices.Contains(r.Players, h.Number) }
 		if report.Victory || !slices.ContainsFunc(m.Heroes, stays) {
 			t.Finish(nil) // so that the party's next trip leads to a new crypt
 		}

@@ -96,8 +96,8 @@ func (m *Crypt) place(t *structs.Tick, o level.Object) {
 // prey returns the nearest hero that a monster sees, or nil.
 func (m *Crypt) prey(e *Monster) (nearest *Hero) {
 	within := sight
-	for i := range m.Heroes {
-		if h := &m.Heroes[i]; h.active() && m.InSight(e.Point, h.Point, within) {
+	for _, h := range m.Heroes {
+		if h.active() && m.InSight(e.Point, h.Point, within) {
 			nearest = h
 			_, _, within = e.Toward(h.Point)
 		}
@@ -142,8 +142,8 @@ func (m *Crypt) keepApart(e *Monster) {
 func (m *Crypt) attack(t *structs.Tick, e *Monster, x, y float64) {
 	b := breeds[e.Kind]
 	damage := m.onThisFloor(b.damage)
-	for i := range m.Heroes {
-		if h := &m.Heroes[i]; b.bolts == 0 && m.InSight(e.Point, h.Point, b.reach) {
+	for _, h := range m.Heroes {
+		if b.bolts == 0 && m.InSight(e.Point, h.Point, b.reach) {
 			m.hurt(t, h, damage)
 		}
 	}
@@ -159,8 +159,8 @@ func (m *Crypt) moveBolts(t *structs.Tick) {
 	flying := m.Bolts[:0]
 	for _, b := range m.Bolts {
 		b.X, b.Y = b.X+b.dx*boltSpeed*t.Dt, b.Y+b.dy*boltSpeed*t.Dt
-		i := slices.IndexFunc(m.Heroes, func(h Hero) bool { return h.active() && h.Within(b.Point, 0.4) })
-		if hit := i >= 0 && m.hurt(t, &m.Heroes[i], b.damage); !hit && m.At(b.Point) != level.Wall {
+		i := slices.IndexFunc(m.Heroes, func(h *Hero) bool { return h.active() && h.Within(b.Point, 0.4) })
+		if hit := i >= 0 && m.hurt(t, m.Heroes[i], b.damage); !hit && m.At(b.Point) != level.Wall {
 			flying = append(flying, b)
 		}
 	}

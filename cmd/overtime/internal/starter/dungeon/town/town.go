@@ -26,10 +26,10 @@ type Town struct {
 	Shop level.Point `show:"all"`
 	Gate level.Point `show:"all"`
 
-	Villagers []Villager `show:"predict"`
-	Stock     []Offer    `show:"all"`
-	Chat      []Line     `show:"all"`
-	Victories int32      `show:"all"`
+	Villagers []*Villager `show:"predict"`
+	Stock     []Offer     `show:"all"`
+	Chat      []Line      `show:"all"`
+	Victories int32       `show:"all"`
 
 	square level.Point // where players appear
 }
@@ -124,15 +124,15 @@ func (m *Town) rebuild() {
 	before := m.Tiles
 	_ = m.build() // it has succeeded in Start
 	if !slices.Equal(m.Tiles, before) {
-		for i := range m.Villagers {
-			m.Villagers[i].Point = m.square // they may be inside a new wall
+		for _, v := range m.Villagers {
+			v.Point = m.square // they may be inside a new wall
 		}
 	}
 }
 
 func (m *Town) villager(number uint32) *Villager {
-	if i := slices.IndexFunc(m.Villagers, func(v Villager) bool { return v.Number == number }); i >= 0 {
-		return &m.Villagers[i]
+	if i := slices.IndexFunc(m.Villagers, func(v *Villager) bool { return v.Number == number }); i >= 0 {
+		return m.Villagers[i]
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func (m *Town) join(t *structs.Tick, p game.Player) {
 	v.id = p.ID
 	v.Point = m.freeSpot(t, m.square)
 	v.foundParty(t)
-	m.Villagers = append(m.Villagers, v)
+	m.Villagers = append(m.Villagers, &v)
 }
 
 func (m *Town) renamed(_ *structs.Tick, p game.Player) {
@@ -168,8 +168,8 @@ func (m *Town) renamed(_ *structs.Tick, p game.Player) {
 
 // colorVillagers is the migration to version 3.
 func (m *Town) colorVillagers(t *structs.Tick, _ game.Migration) {
-	for i, v := range m.Villagers {
-		m.Villagers[i].Hue = hero.Hue(t.Player(v.Number))
+	for _, v := range m.Villagers {
+		v.Hue = hero.Hue(t.Player(v.Number))
 	}
 }
 
@@ -178,7 +178,7 @@ func (m *Town) freeSpot(t *structs.Tick, near level.Point) (p level.Point) {
 	for range 50 {
 		p = near
 		m.Move(&p, float64(t.Rand.Range(-9, 9))/10, float64(t.Rand.Range(-9, 9))/10)
-		if !slices.ContainsFunc(m.Villagers, func(v Villager) bool { return v.Within(p, 0.7) }) {
+		if !slices.ContainsFunc(m.Villagers, func(v *Villager) bool { return v.Within(p, 0.7) }) {
 			break
 		}
 	}
@@ -186,7 +186,7 @@ func (m *Town) freeSpot(t *structs.Tick, near level.Point) (p level.Point) {
 }
 
 func (m *Town) leave(_ *structs.Tick, number uint32) {
-	m.Villagers = slices.DeleteFunc(m.Villagers, func(v Villager) bool { return v.Number == number })
+	m.Villagers = slices.DeleteFunc(m.Villagers, func(v *Villager) bool { return v.Number == number })
 }
 
 func (m *Town) walk(t *structs.Tick, number uint32, in hero.Input) {

@@ -9,9 +9,9 @@ type Career struct {
 
 // career tells the server where a player's save is.
 func (m *Match) career(number uint32) *Career {
-	for i := range m.Players {
-		if m.Players[i].Number == number {
-			return &m.Players[i].Career
+	for _, p := range m.Players {
+		if p.Number == number {
+			return &p.Career
 		}
 	}
 	return nil

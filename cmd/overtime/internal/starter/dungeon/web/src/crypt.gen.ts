@@ -133,7 +133,7 @@ export interface Input {
 }
 
 /** The game's Def.Version, for the option clientVersion. */
-export const version = 4;
+export const version = 5;
 
 // The constants that the game marks with //overtime:show.
 export const bagSize = 8;

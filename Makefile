@@ -306,8 +306,9 @@ newest:
 
 # Small simulations run with every seed, those of players and tickets with a part, and that of 20 nodes with one in 50.
 ## Search for failures: run the simulations, or those that match RUN, with SEEDS (200) seeds from SEED (1)
-sim:
+sim: $(SCRIPT_TOOLS)
 	go test ./cluster/internal/nodes/routing -run '$(RUN)' -simnodes 100
+	go test ./game/script -short -run '$(RUN)' -timeout 0 -searchseed $(SEED) -searchseeds $(SEEDS)
 	@mkdir -p bin
 	.ci/sim $(or $(PACKAGES),$(NODE_SIMS) ./cluster/internal/players/playerapi) -run '$(RUN)' -timeout 0 \
 		-simlogs "$(CURDIR)/bin" -simseed $(SEED) -simseeds $(SEEDS)

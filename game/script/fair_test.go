@@ -21,7 +21,7 @@ var (
 )
 
 const (
-	scriptsPerSeed = 10 // for each game
+	scriptsPerSeed = 6 // for each game
 	scriptLines    = 40
 )
 

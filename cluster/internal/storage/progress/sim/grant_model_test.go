@@ -209,6 +209,7 @@ func (w *fairWorld) collect(player string) []int32 {
 		if *v.Match.Load() != w.east() { // they have walked on
 			p.Cancel()
 			<-p.Done
+			time.Sleep(2 * time.Second) // a further walk that is under way would take them out of the east again
 			p, v = w.Stay(player, "fair", "east")
 		}
 	}

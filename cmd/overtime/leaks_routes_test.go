@@ -12,6 +12,7 @@ import (
 	"go/types"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -250,21 +251,41 @@ func (s *leakSearch) decodeSegment(v *viewer, records []byte) {
 	}
 }
 
-// checkRoutes fails for a route that the search has not called, or that has only refused it.
-func (s *leakSearch) checkRoutes() {
+// wantedStatuses returns by route the status that some viewer must get.
+func wantedStatuses() map[string]int {
 	want := map[string]int{rulesRoute: 200, indexRoute: 200, segmentRoute: 200, filesRoute: 200}
 	for _, p := range routeProbes {
 		want[p.route] = cmp.Or(p.status, http.StatusOK)
 	}
-	for route, status := range want {
+	return want
+}
+
+// checkRoutes fails for a route that the search has not called, or that has only refused it.
+func (s *leakSearch) checkRoutes() {
+	for route, status := range wantedStatuses() {
 		if got := slices.Compact(slices.Sorted(slices.Values(s.statuses[route]))); !slices.Contains(got, status) {
 			s.Errorf("%s has answered with %v, and never with %d", route, got, status)
 		}
 	}
+	checkKnownRoutes(s.T, "http://"+s.alive().player)
+}
+
+// The search itself takes long, so this notices a new route sooner.
+func TestTheSearchForLeaksKnowsEveryRoute(t *testing.T) {
+	p := start(nil, "serve", "--listen", loopback, "--admin", loopback)
+	url, _ := p.serving(t)
+	checkKnownRoutes(t, url)
+	p.signals <- os.Interrupt
+	p.wait(t)
+}
+
+// checkKnownRoutes fails for a route of a node's player API that the search does not know.
+func checkKnownRoutes(t *testing.T, url string) {
 	var doc struct{ Paths map[string]map[string]any }
-	_, text := get(s.T, "http://"+s.alive().player+"/v1/openapi.json")
-	s.decode([]byte(text), &doc)
-	routes := muxPatterns(s.T)
+	if status := ask("GET", url+"/v1/openapi.json", "", &doc); status != http.StatusOK || len(doc.Paths) == 0 {
+		t.Errorf("the OpenAPI document has status %d, and %d paths", status, len(doc.Paths))
+	}
+	want, routes := wantedStatuses(), muxPatterns(t)
 	for path, methods := range doc.Paths {
 		for method := range methods {
 			routes = append(routes, strings.ToUpper(method)+" "+path)
@@ -272,7 +293,7 @@ func (s *leakSearch) checkRoutes() {
 	}
 	for _, route := range routes {
 		if want[route] == 0 && route != frames && !slices.Contains(forwarders, route) {
-			s.Errorf("the search for leaks does not know the route %s: add it to routeProbes", route)
+			t.Errorf("the search for leaks does not know the route %s: add it to routeProbes", route)
 		}
 	}
 }

@@ -12,11 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/overtime-server/overtime/cluster"
-	"github.com/overtime-server/overtime/cluster/server"
 	"github.com/overtime-server/overtime/cmd/overtime/internal/scripted"
-	"github.com/overtime-server/overtime/cmd/overtime/testdata/leaks"
-	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/netcode/client"
 )
 
@@ -28,43 +24,7 @@ import (
 //   - fan, who has a link to the public viewpoint of its replay;
 //   - stan, a stranger, who has a public room, and plays in the world to which ann travels.
 
-// leaksName is the value of asProgram with which a process runs leaksProgram.
-const leaksName = "leaks"
-
 const leaksDir = "testdata/leaks"
-
-func leaksProgram() *server.Program {
-	routes := func(n *cluster.Node) http.Handler {
-		mux := http.NewServeMux()
-		respond := func(w http.ResponseWriter, list cluster.OnlineList, err error) {
-			if err != nil {
-				n.Fail(w, err)
-			} else {
-				_ = json.NewEncoder(w).Encode(list) // the caller notices
-			}
-		}
-		mux.HandleFunc("GET /online", func(w http.ResponseWriter, r *http.Request) {
-			list, err := n.Online(r.Context(), cluster.OnlineQuery{After: r.FormValue("after")})
-			respond(w, list, err)
-		})
-		mux.HandleFunc("GET /presence", func(w http.ResponseWriter, r *http.Request) {
-			list, err := n.Presence(r.Context(), r.URL.Query()["id"]...)
-			respond(w, list, err)
-		})
-		mux.HandleFunc("GET /private/online", func(w http.ResponseWriter, r *http.Request) { // no viewer calls these
-			list, err := n.Online(r.Context(), cluster.OnlineQuery{PrivateRooms: true})
-			respond(w, list, err)
-		})
-		mux.HandleFunc("GET /private/presence", func(w http.ResponseWriter, r *http.Request) {
-			list, err := n.PresenceWithPrivateRooms(r.Context(), r.FormValue("id"))
-			respond(w, list, err)
-		})
-		return mux
-	}
-	return &server.Program{Config: cluster.Config{
-		Games: []game.Def{leaks.Game(), leaks.Hall()}, Handler: routes, Page: os.DirFS(leaksDir + "/page"),
-	}}
-}
 
 // A marker names its place, the tag of its field, and its owner.
 type marker struct{ place, tag, owner string }
@@ -142,9 +102,9 @@ func TestNoSecretGetsOutInGo(t *testing.T) {
 	store := leaksStore(t)
 	rules := t.TempDir()
 	runIn(t, ".", exitDone, "vault", "page", "--out", rules, "./"+leaksDir)
-	searchForLeaks(t, store, func(cmd *exec.Cmd) {
-		cmd.Args, cmd.Env = append(cmd.Args, "--rules", rules), append(os.Environ(), asProgram+"="+leaksName)
-	})
+	exe := filepath.Join(t.TempDir(), "leaks.exe")
+	newShell(t).run(".", "go", "build", "-o", exe, "./"+leaksDir+"/program")
+	searchForLeaks(t, store, exe, "--rules", rules)
 }
 
 func TestNoSecretGetsOutInTypeScript(t *testing.T) {
@@ -156,7 +116,11 @@ func TestNoSecretGetsOutInTypeScript(t *testing.T) {
 	// The module is the same for all games, and nothing runs it here.
 	putFiles(t, dir, "node_modules/overtime/"+scripted.ModuleFile, "\x00asm\x01\x00\x00\x00")
 	runIn(t, dir, exitDone, "dist", "build")
-	searchForLeaks(t, store, func(cmd *exec.Cmd) { cmd.Args = append(cmd.Args, filepath.Join(dir, "dist")) })
+	exe, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	searchForLeaks(t, store, exe, filepath.Join(dir, "dist"))
 }
 
 func leaksStore(t *testing.T) string {
@@ -166,21 +130,17 @@ func leaksStore(t *testing.T) string {
 	return newSchema(t)
 }
 
-// searchForLeaks runs three nodes, whose commands serve completes.
-func searchForLeaks(t *testing.T, store string, serve func(*exec.Cmd)) {
+// searchForLeaks runs three nodes of a program, with further arguments.
+func searchForLeaks(t *testing.T, store, exe string, args ...string) {
 	s := newLeakSearch(t)
 	dir := t.TempDir()
 	putFiles(t, dir, "players.json", `{"queues": {"crowd": {}}}`,
 		"queues.json", `{"queues": {"crowd": {"game": "vault", "size": 6}}}`)
 	s.adjust = func(i int, cmd *exec.Cmd) {
-		serve(cmd)
+		cmd.Args = append(cmd.Args, args...)
 		cmd.Args = append(cmd.Args, "--store", store, "--data", filepath.Join(dir, fmt.Sprint("data", i)),
 			"--players", filepath.Join(dir, "players.json"), "--queues", filepath.Join(dir, "queues.json"),
 			"--reserved-cores", "2", "--seat-hold", "1h")
-	}
-	exe, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
 	}
 	for i := range s.nodes {
 		s.start(i, exe)

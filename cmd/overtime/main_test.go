@@ -28,8 +28,6 @@ func TestMain(m *testing.M) {
 		powerProgram().Main()
 	} else if as == quarryName {
 		quarryProgram().Main()
-	} else if as == leaksName {
-		leaksProgram().Main()
 	} else if as != "" {
 		runScripted(as)
 		main()

@@ -1,4 +1,4 @@
-// Package leaks is the game of TestNoSecretGetsOut, and game.ts is its twin. It puts a marker of its own into each kind
+// Package leaks is the game of the search for leaks, and game.ts is its twin. It puts a marker of its own into each kind
 // of place that some players may not see.
 package leaks
 

@@ -328,7 +328,7 @@ func inCollection() fairHeroes[fairBodies] {
 		if all.Purses == nil {
 			all.Purses = map[uint32]*fairPurse{}
 		}
-		if p != nil {
+		if all.Purses[n] == nil { // they join
 			all.Purses[n] = p
 		}
 	}

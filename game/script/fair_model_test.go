@@ -22,6 +22,11 @@ type fairModel struct {
 	mail    map[string]fairPurse // what grants have yet to bring, by recipient
 	charges int32                // that the shop has made
 
+	// A seat in a turn-based match keeps a copy of a save that is in the other one. Handlers may read that, but those
+	// that change it must not happen.
+	holder map[string]int
+	copies map[string]fairPurse
+
 	owed map[uint32]string // the lines of the orders that have yet to run, by their ids
 	may  map[uint32]bool   // orders that have not run, and are allowed to
 }
@@ -30,7 +35,15 @@ const startingGold = 10
 
 func newFairModel(erases bool) *fairModel {
 	return &fairModel{erases: erases, purses: map[string]*fairPurse{}, heroes: [2]map[string]bool{{}, {}},
-		mail: map[string]fairPurse{}, owed: map[uint32]string{}, may: map[uint32]bool{}}
+		mail: map[string]fairPurse{}, owed: map[uint32]string{}, may: map[uint32]bool{},
+		holder: map[string]int{}, copies: map[string]fairPurse{}}
+}
+
+// lend follows the lease of a player's save to a match.
+func (m *fairModel) lend(who string, match int) {
+	if m.holder[who] != match {
+		m.holder[who], m.copies[who] = match, *m.purses[who]
+	}
 }
 
 // order notes that a player has sent a line. refusable says that the server may refuse its command, because a save
@@ -60,6 +73,13 @@ func (m *fairModel) ran(match int, e fairEntry) error {
 	h := fairHandler{fairModel: m, match: match, rolls: e.Rolls, blank: map[string]bool{},
 		made: map[string]fairPurse{}}
 	before := maps.Clone(heroes)
+	purses := m.purses
+	m.purses = maps.Clone(purses)
+	for who, holder := range m.holder {
+		if holder != match {
+			m.purses[who] = new(m.copies[who])
+		}
+	}
 	for word := range strings.SplitSeq(e.Words, ", ") {
 		if word == "refuse" {
 			break
@@ -78,6 +98,15 @@ func (m *fairModel) ran(match int, e fairEntry) error {
 		if *p == (fairPurse{}) && was != *p {
 			m.reports++
 		}
+	}
+	for who, holder := range m.holder {
+		if holder == match {
+			continue
+		}
+		if *m.purses[who] != m.copies[who] {
+			return fmt.Errorf("%q has changed the save of %s, which is in the other match", e.Words, who)
+		}
+		m.purses[who] = purses[who]
 	}
 	if e.Pile != m.piles[match] {
 		return fmt.Errorf("after %q, the pile has %d gold, want %d", e.Words, e.Pile, m.piles[match])

@@ -181,6 +181,7 @@ func (n *fairNode) lease(who string, m *fairMatch) journal.Join {
 	save := n.saves[who]
 	save.ID, save.Lease = who, n.next()
 	n.saves[who], m.leases[who] = save, save.Lease
+	n.model.lend(who, m.index)
 	return save
 }
 

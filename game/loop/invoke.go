@@ -33,7 +33,7 @@ type heldReply struct {
 	to chan<- Reply
 }
 
-// Invoke hands the game a game.Invocation in the next tick, or in a later one while refusals take much time; the bytes
+// Invoke hands the game a game.Invocation in the next tick, or in a later one behind many undone refusals; the bytes
 // are copied. The channel gets one Reply, once that tick is released or the match has left. Its error is ErrOver if the
 // match left before that tick. Errors are ErrSize, ErrOver and ErrBusy. Any goroutine.
 func (m *Match) Invoke(method string, argument []byte) (<-chan Reply, error) {
@@ -70,7 +70,8 @@ func hasMethod(calls []item, it *item) bool {
 // call takes an invocation or a grant from the inbox. Those of one method keep their order.
 func (p *planner) call(it *item) {
 	switch {
-	case !hasMethod(p.waitingCalls, it) && p.takeCall(it):
+	case !hasMethod(p.waitingCalls, it):
+		p.takeCall(it)
 	case len(p.waitingCalls) < maxWaitingCalls:
 		p.waitingCalls = append(p.waitingCalls, *it)
 	default:
@@ -80,33 +81,28 @@ func (p *planner) call(it *item) {
 	}
 }
 
-// takeWaitingCalls takes those that may run, up to the first that the record has no room for.
+// takeWaitingCalls takes them up to the first that the record has no room for.
 func (p *planner) takeWaitingCalls() {
 	p.waitingCalls = slices.DeleteFunc(p.waitingCalls, func(it item) bool {
 		room := p.commandRoom()
 		if len(it.data) > room.delayedBytes {
 			room.delayed = 0
 		}
-		if room.delayed <= 0 || !p.takeCall(&it) {
+		if room.delayed <= 0 {
 			return false
 		}
+		p.takeCall(&it)
 		room.delayed, room.delayedBytes = room.delayed-1, room.delayedBytes-len(it.data)
 		return true
 	})
 }
 
-// takeCall reports false if the debt of the method has the call wait.
-func (p *planner) takeCall(it *item) bool {
-	w := p.waste
-	switch {
-	case w.hasDebtors() && (w.waits(w.method(it), 0) || w.waits(w.method(it), 1) && hasMethod(p.invokers, it)):
-		return false
-	case it.kind == itemGrant:
+func (p *planner) takeCall(it *item) {
+	if it.kind == itemGrant {
 		p.grant(it)
-	default:
+	} else {
 		p.invoke(it, it.number, it.data)
 	}
-	return true
 }
 
 // withCalls returns the record's events with only the first n invocations, or all if n is 0. See holdReplies for the

@@ -99,6 +99,22 @@ func TestFloodOfHarmlessRefusalsPaysForItsImages(t *testing.T) {
 	}
 }
 
+// One player's accepted commands use up the time for images, after which another's harmless refusal costs a reload.
+func TestFloodOfAcceptedCommandsPaysForItsImages(t *testing.T) {
+	s := openStall(t, 2, nil)
+	s.costs(5*time.Millisecond, 2*time.Millisecond)
+	for ticks := 0; !s.waste.delays("p1", 1) && ticks < 100; ticks++ {
+		for range 10 {
+			s.send(1, "earn")
+		}
+		s.send(2, "refuse")
+		s.tick()
+	}
+	if len(s.waste.debts.repaid) != 1 || !s.waste.delays("p1", 1) {
+		t.Errorf("debtors: %v", s.waste.debts.repaid)
+	}
+}
+
 // The images of a tick stop at any request, and the commands of a debtor wait.
 func TestCommandsAreJudgedAlikeWhateverUndoingCosts(t *testing.T) {
 	orders := []string{"need pay", "need pay", "earn", "reset", "refuse", "need", "pay refuse", "pay need", "id refuse"}
@@ -168,11 +184,11 @@ func TestMethodsAndGrantsWaitAfterEightUndoneOnes(t *testing.T) {
 	}
 }
 
-func TestMethodInDebtWaitsAloneAndWithinABound(t *testing.T) {
+func TestRefusedMethodWaitsAloneAndWithinABound(t *testing.T) {
 	s := openStall(t, 1, nil)
 	s.costs(time.Second, 0)
 	var replies []<-chan Reply
-	for n := range maxWaitingCalls + 100 {
+	for n := range maxWaitingCalls + 200 {
 		reply, err := s.Invoke("do", []byte(`"pay refuse"`))
 		s.must(err)
 		if replies = append(replies, reply); n%100 == 0 {
@@ -182,7 +198,7 @@ func TestMethodInDebtWaitsAloneAndWithinABound(t *testing.T) {
 	gift, err := s.Grant(1, 1, game.Grant{Kind: "gift", To: "p1", Data: []byte(`"earn"`)})
 	s.must(err)
 	s.tick()
-	if len(gift) == 0 || s.reruns > 4 || s.cfg.Stats.InboxFull.Load() == 0 {
+	if len(gift) == 0 || s.reruns > 14*8 || s.cfg.Stats.InboxFull.Load() == 0 {
 		t.Errorf("%d replies to the grant after %d reloads", len(gift), s.reruns)
 	}
 	s.failReplies()

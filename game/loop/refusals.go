@@ -57,9 +57,9 @@ func (m *Match) try(rec *journal.Record) error {
 	}
 	if expected := rec.Tick < r.expected; reruns > 0 || expected && q.Imaging > 0 {
 		m.cfg.Stats.Undoing.Add(int64(imaging + rerunning))
-		if expected || reruns > 1 { // the first refusal is undone without a look at what it has done
-			m.chargeRefusals(min(imaging, runawayTime) + rerunning)
-		}
+		// Without images, a single refusal is undone although it may have changed nothing.
+		examined := expected && !q.Exhausted || reruns > 1
+		m.chargeRefusals(min(imaging, runawayTime)+rerunning, examined, events)
 	}
 	if reruns > 0 || rec.Tick < r.expected && len(q.Acquitted) > 0 {
 		r.expected = rec.Tick + ticks(faultWindow, m.cfg.Hz)
@@ -108,25 +108,36 @@ func (m *Match) quotaOfKept() (quota map[uint32]int) {
 	return quota
 }
 
-// chargeRefusals divides a tick's time for refusals among those that it has undone, and floods of harmless ones.
-func (m *Match) chargeRefusals(took time.Duration) {
+// chargeRefusals divides a tick's time for refusals among the examined ones that it has undone, and floods of harmless
+// ones. If the images have used up their time, any flood of commands among the tick's events counts.
+func (m *Match) chargeRefusals(took time.Duration, examined bool, events []journal.Event) {
 	q, w := &m.core.causes.Requests, &m.waste
-	var payers []cause.ID
+	var payers []uint32
 	for _, r := range q.Undone() {
-		payers = append(payers, r.Event)
-	}
-	harmless := map[uint32]int{}
-	for _, id := range q.Acquitted {
-		if harmless[id.Player]++; harmless[id.Player] > freeCommands {
-			payers = append(payers, id)
+		if examined {
+			payers = append(payers, r.Player)
 		}
 	}
-	for _, id := range payers {
-		share := took / time.Duration(len(payers))
-		if p, ok := m.core.presentOrLeaving(id.Player); ok {
-			w.debts.add(w.refuser(p.ID), share, w.now())
-		} else if id.Kind == cause.Method && int(id.Number) < len(m.plan.invokers) { // a Harness has none
-			w.debts.add(w.method(&m.plan.invokers[id.Number]), share, w.now())
+	sent := map[uint32]int{}
+	count := func(player uint32) {
+		sent[player]++
+		if sent[player] > freeCommands {
+			payers = append(payers, player)
+		}
+	}
+	for _, id := range q.Acquitted {
+		if examined && !q.Exhausted {
+			count(id.Player)
+		}
+	}
+	for _, e := range events {
+		if q.Exhausted && e.Kind == game.EventCommand {
+			count(e.Player)
+		}
+	}
+	for _, number := range payers {
+		if p, ok := m.core.presentOrLeaving(number); ok {
+			w.debts.add(w.refuser(p.ID), took/time.Duration(len(payers)), w.now())
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // player in all matches of the process. Only the owner of a match keeps it. What follows from it is in the records: a
 // command comes later or is dropped, or a player is removed or does not join.
 //
-// The time for undoing refusals, in any language, is a separate debt of their player or method. It only delays.
+// The time for undoing refusals, in any language, is a separate debt of their player. It only delays.
 
 const (
 	// A handler may take so long without adding to a debt. Input runs in every tick, whatever its player does.
@@ -35,9 +35,9 @@ const (
 
 // A debtor is an account in debts.
 type debtor struct {
-	player, method string // one of them is set
-	match          string // empty if the account is the same in all matches
-	refusals       bool
+	player   string
+	match    string // empty if the account is the same in all matches
+	refusals bool
 }
 
 // debts has the players who have wasted time of late. Safe for concurrent use.
@@ -114,11 +114,6 @@ func (w *waste) refuser(id string) debtor {
 	d := w.debtor(id)
 	d.refusals = true
 	return d
-}
-
-// method returns who owes that of an invocation. All grants count as one method.
-func (w *waste) method(it *item) debtor {
-	return debtor{method: it.method(), match: w.match, refusals: true}
 }
 
 func (w *waste) debt(id string) time.Duration { return w.debts.of(w.debtor(id), w.now()) }

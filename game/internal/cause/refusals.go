@@ -62,6 +62,7 @@ type Requests struct {
 	Imaging   int64 // the time that images have taken, by Now
 	Ended     int64 // when a run has last passed its requests, likewise
 	Acquitted []ID  // refusals that have changed nothing
+	Exhausted bool  // the images of Expect have used up their time
 	Calls     int   // unless it is 0, the invocations after so many wait
 
 	// Of one run.
@@ -138,6 +139,7 @@ func (q *Requests) Next() (number uint32, undone *RefusedRequest) {
 	q.count++
 	if q.budget > 0 && q.Imaging > q.budget && !q.doubted { // so there is no suspect
 		q.scrutiny, q.budget = noRequest, 0
+		q.Exhausted = true
 	}
 	for _, list := range [...][]RefusedRequest{q.undone, q.recorded} {
 		for i := range list {
@@ -190,7 +192,7 @@ func (q *Requests) Doubted() bool { return q.doubted }
 
 // Reconsider follows a run, even one that has panicked, and reports whether the tick has to run again. The record must
 // then begin with Requests.Events. seated tells who is still there at the end of the tick. late says that the tick has
-// no time to undo much more.
+// no time to undo further commands.
 func (t *Tracker) Reconsider(seated func(player uint32) bool, late bool) bool {
 	q := &t.Requests
 	switch {
@@ -199,7 +201,7 @@ func (t *Tracker) Reconsider(seated func(player uint32) bool, late bool) bool {
 	case len(q.suspects) == 1 || q.scrutiny == everyRequest: // nothing doubtful has preceded the first
 		first := q.suspects[0]
 		q.undone, q.settled = append(q.undone, first), first.Number
-		if late || len(q.undone) >= maxUndone {
+		if late && first.Event.Kind == Command || len(q.undone) >= maxUndone {
 			q.postpone(t.handed[Events], first.Event, seated)
 		}
 	case q.scrutiny == noRequest:

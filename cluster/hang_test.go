@@ -52,3 +52,40 @@ func TestBusyLoopCostsACoreUntilItReturns(t *testing.T) {
 	spins.Store(false)
 	nodetest.Eventually(t, "the node is ready again", ready)
 }
+
+func TestLoopsOutsideAMatchAreReportedToo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a hang in real time")
+	}
+	t.Parallel()
+	blocked := make(chan struct{})
+	defer close(blocked)
+	type state struct {
+		N int32 `show:"all"`
+	}
+	named := func(name string) ([]byte, error) {
+		if name == "trap" {
+			<-blocked
+		}
+		return nil, nil
+	}
+	rules := structs.Rules[state]{
+		Def: game.Def{Name: "stuck", Version: 1, Named: named}, Bot: func(*state, *structs.Bot) { <-blocked },
+	}
+	n := nodetest.Start(t, func(c *cluster.Config) { c.Games, c.Bots = []game.Def{rules.Game()}, 1 })
+	enter := func(name string) error {
+		_, err := nodetest.Inside(n).Operator.CreateMatch(t.Context(), vocab.MatchSpec{Name: name}, "")
+		return err
+	}
+	if trap, again := enter("trap"), enter("trap"); trap == nil || again == nil {
+		t.Fatalf("the errors are %v and %v", trap, again)
+	}
+	if err := enter("meadow"); err != nil {
+		t.Fatal(err)
+	}
+	nodetest.Eventually(t, "both are problems", func() bool {
+		body := string(nodetest.Do(t, "GET", n.AdminURL()+"/v1/problems", "").Body)
+		return strings.Count(body, "Def.Named of stuck") == 1 && strings.Contains(body, "(bot ") &&
+			strings.Count(body, "hang_test.go:") >= 2
+	})
+}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/bots"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -154,15 +155,15 @@ func (c *crew) assign(ctx context.Context, wanted seats) {
 		if c.playing[id] == nil {
 			life, stop := context.WithCancel(ctx)
 			c.playing[id] = stop
-			go c.play(life, who)
+			go c.watch(life, who)
 		}
 	}
 }
 
 // play plays one seat until ctx ends.
-func (c *crew) play(ctx context.Context, who loop.Participant) {
+func (c *crew) play(ctx context.Context, who loop.Participant, def game.Def) {
 	seat, m := c.cfg.Seat, c.match
-	seat.Def, seat.Skill, seat.Keep = m.Config().Game, skill, true
+	seat.Def, seat.Skill, seat.Keep = def, skill, true
 	seat.Seed = uint64(crc32.ChecksumIEEE([]byte(m.ID() + who.ID)))
 	for attempt, wait := 1, retryAfter; ; attempt, wait = attempt+1, min(2*wait, maxRetry) {
 		var err error

@@ -104,7 +104,9 @@ func (m *Match) hear(asked []game.TopicKey) {
 	}
 	t.heard = keys
 	t.inbox.hear(keys)
-	m.core.causes.Withdrawn = t.inbox.isWithdrawn
+	if len(keys) > 0 { // a match that has hung ends without any, and must not touch its core
+		m.core.causes.Withdrawn = t.inbox.isWithdrawn
+	}
 	if m.cfg.Hear != nil {
 		m.cfg.Hear(m, keys)
 	}

@@ -2,6 +2,7 @@ package host
 
 import (
 	"fmt"
+	"hash/crc32"
 	"runtime"
 	"slices"
 	"sync"
@@ -23,6 +24,9 @@ const (
 
 	calmWatch  = 250 * time.Millisecond // between two wake-ups
 	closeWatch = 50 * time.Millisecond  // while a call lasts from one to the next
+	// timeSlice is the most that Go's scheduler gives a goroutine while others wait. If the watcher has to wait for
+	// several, so do the calls, and a wake-up counts as only one.
+	timeSlice = 20 * time.Millisecond
 
 	maxHangs = 100             // that are remembered, apart from those that use a core
 	hangKept = 5 * time.Minute // after its call has returned
@@ -46,7 +50,7 @@ type watched struct {
 
 	// owned by the watcher
 	call   uint64
-	waited time.Duration // closeWatch for each wake-up during that call
+	waited time.Duration // what the wake-ups during that call count for
 }
 
 // hangs locks itself; the zero value is ready.
@@ -108,6 +112,41 @@ func (h *Host) Load(match, game, in string, f func() error) error {
 	return err
 }
 
+// containSettings contains Def.Room and Def.Named, which run before there is a match.
+func (h *Host) containSettings() {
+	h.cfg.Games = slices.Clone(h.cfg.Games)
+	for i, def := range h.cfg.Games {
+		if def.Room != nil && h.Watches(def.Name) {
+			h.cfg.Games[i].Room = contained(h, "Def.Room of "+def.Name, def.Room)
+		}
+		if def.Named != nil && h.Watches(def.Name) {
+			h.cfg.Games[i].Named = contained(h, "Def.Named of "+def.Name, def.Named)
+		}
+	}
+}
+
+// contained returns a function that panics if f does, or does not return. An error would be shown to the player.
+func contained[T string | []byte](h *Host, name string, f func(T) ([]byte, error)) func(T) ([]byte, error) {
+	return func(argument T) ([]byte, error) {
+		var settings []byte
+		var refusal, panicked error
+		in := fmt.Sprintf("%s, for the request with the CRC %08x", name, crc32.ChecksumIEEE([]byte(argument)))
+		hang := h.Contain("new", in, HangTime, func(w *loop.Watch) {
+			defer w.Enter().Leave()
+			panicked = sandbox.Try(func() error {
+				settings, refusal = f(argument)
+				return nil
+			})
+		})
+		if hang != nil {
+			panic(hang)
+		} else if panicked != nil {
+			panic(panicked)
+		}
+		return settings, refusal
+	}
+}
+
 // beginWatch returns the hang that forbids the work, if there is one.
 func (h *Host) beginWatch(w *watched, match, in string) *sandbox.Hang {
 	s := &h.hangs
@@ -147,16 +186,20 @@ func (h *Host) watchCalls(stop <-chan struct{}) {
 			return
 		case <-ticker.C:
 		}
+		woken, counts := time.Now(), closeWatch
 		runtime.Gosched() // a timer's goroutine would run ahead of the matches that wait for a core
-		if next := h.hangs.check(h.stopping.Load()); next != period {
+		if time.Since(woken) > 2*timeSlice {
+			counts = timeSlice
+		}
+		if next := h.hangs.check(counts, h.stopping.Load()); next != period {
 			period = next
 			ticker.Reset(period)
 		}
 	}
 }
 
-// check counts one wake-up, and returns the time until the next.
-func (s *hangs) check(stopping bool) time.Duration {
+// check counts one wake-up as some time, and returns the time until the next.
+func (s *hangs) check(counts time.Duration, stopping bool) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	next := calmWatch
@@ -166,7 +209,7 @@ func (s *hangs) check(stopping bool) time.Duration {
 			continue
 		}
 		next = closeWatch
-		w.waited += closeWatch
+		w.waited += counts
 		if w.waited >= w.limit || stopping && w.waited >= stopHangTime {
 			select {
 			case w.overdue <- w.call:

@@ -8,7 +8,7 @@ func TestOnlyWakeUpsInOneCallCount(t *testing.T) {
 	s := hangs{watched: map[*watched]bool{w: true}}
 	wake := func(times int) {
 		for range times {
-			s.check(false)
+			s.check(closeWatch, false)
 		}
 	}
 	allowed := int(HangTime / closeWatch)
@@ -18,7 +18,7 @@ func TestOnlyWakeUpsInOneCallCount(t *testing.T) {
 		wake(allowed)
 		w.Leave()
 	}
-	if len(w.overdue) > 0 || s.check(false) != calmWatch {
+	if len(w.overdue) > 0 || s.check(closeWatch, false) != calmWatch {
 		t.Fatal("a call that has returned in time is suspected")
 	}
 	w.Enter()

@@ -99,6 +99,7 @@ func New(cfg Config) *Host {
 	h := &Host{
 		cfg: cfg, disk: noDisk{}, running: map[string]*Match{}, sizes: map[int]int{}, maps: map[string]*sharedMap{},
 	}
+	h.containSettings()
 	h.seats.locator, h.coming.locator, h.saving.locator = cfg.Locator, cfg.Locator, cfg.Locator
 	cfg.Locator.Keep(h.knows)
 	cfg.Locator.Keep(h.hasMap)

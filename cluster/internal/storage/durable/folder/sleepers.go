@@ -85,7 +85,7 @@ func (s *Store) recoverWorld(k *keeper, m *host.Match) {
 	id, hang := m.ID(), host.HangOf(m)
 	f := s.load(id, nil, vocab.Match{})
 	if w := k.writer.Load(); f != nil && hang != "" && w != nil && w.standby != nil {
-		w.standby.fold(f)
+		w.standby.fold(s.cfg.Host, f)
 	}
 	switch {
 	case f == nil:

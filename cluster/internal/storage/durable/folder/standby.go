@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/matches/matchfile"
 	"github.com/overtime-server/overtime/cluster/internal/matches/replica"
 	"github.com/overtime-server/overtime/game"
@@ -93,7 +94,7 @@ func (s *standby) stop() { close(s.jobs) }
 
 // fold is stop for a match that has hung. It replaces the records in its file by the state to which they have led here,
 // unless the copy hangs too.
-func (s *standby) fold(f *matchfile.File) {
+func (s *standby) fold(h *host.Host, f *matchfile.File) {
 	s.stop()
 	var held *replica.Standby
 	select {
@@ -103,7 +104,13 @@ func (s *standby) fold(f *matchfile.File) {
 	if held == nil {
 		return
 	}
-	if tick, state, err := held.State(nil); err == nil && tick == f.LastTick() {
+	var tick uint32
+	var state []byte
+	err := h.Load(string(s.match), s.def.Name, "state of the copy", func() (err error) {
+		tick, state, err = held.State(nil)
+		return err
+	})
+	if err == nil && tick == f.LastTick() {
 		f.Tick, f.State = tick, state
 		f.Records, f.Confirmed = nil, false
 	}

@@ -22,7 +22,6 @@ func TestBusyLoopCostsACoreUntilItReturns(t *testing.T) {
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	var spins atomic.Bool
-	spins.Store(true)
 	defer spins.Store(false)
 	type state struct {
 		N int32 `show:"all"`
@@ -33,6 +32,7 @@ func TestBusyLoopCostsACoreUntilItReturns(t *testing.T) {
 		return nil
 	}}
 	n := nodetest.Start(t, func(c *cluster.Config) { c.Games = []game.Def{rules.Game()} })
+	spins.Store(true)
 	if _, err := nodetest.Inside(n).Operator.CreateMatch(context.Background(), vocab.MatchSpec{}, ""); err == nil {
 		t.Fatal("the match has started")
 	}

@@ -50,11 +50,12 @@ func SetSaved[T any](t *Tick, player uint32, save T) error {
 //
 // A struct that loses its player but stays in the state, as in an array, may have been cleared for the next player. It
 // is saved as it was after the tick's commands, timers and other events, or, if one of those takes its player away,
-// after that player's own last event. To change it later than that, use SetSaved.
+// after that player's own last event. To change it later than that, use SetSaved; the log and
+// gametest.Check report a change that is lost.
 //
 // A struct that takes the place of another within one handler becomes the save. If it is zero, the log and
 // gametest.Check report that. To get the stored save into a new one, remove the old one in an earlier handler, or call
-// [Saved] in between.
+// [Saved] in between. The input of all players counts as one handler.
 func PlayerSave[S, T any](find func(s *S, player uint32) *T) Handler[S] {
 	if inBrowser {
 		return Handler[S]{}

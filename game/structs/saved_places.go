@@ -18,20 +18,30 @@ type savePlaces struct {
 	each     saveWalk // of the state; nil if no place is stable
 	unstable error    // says how to change the other places; nil if there are none
 
+	// A struct can also lose its player without leaving the state.
+	stable  int  // the number of stable places, between which it can move
+	inArray bool // one of them is in an array, which keeps its slots
+
 	// separate says that each place is behind a pointer of its own. Only then are addresses used without
 	// behavior.FollowedSaves.
 	separate bool
 }
 
 // A saveWalk visits the structs in the stable places of a value.
-type saveWalk func(value unsafe.Pointer, visit func(save unsafe.Pointer))
+type saveWalk func(value unsafe.Pointer, visit saveVisitor)
+
+// A saveVisitor gets a struct, and the number of its place.
+type saveVisitor func(save unsafe.Pointer, place uint64)
 
 // has reports whether a stable place of a state has a save.
 func (s *savePlaces) has(state unsafe.Pointer, save any) (found bool) {
 	address := addressOf(save)
-	s.each(state, func(other unsafe.Pointer) { found = found || other == address })
+	s.each(state, func(other unsafe.Pointer, _ uint64) { found = found || other == address })
 	return found
 }
+
+// keepsVacant reports whether the state has room for structs without players.
+func (s *savePlaces) keepsVacant() bool { return s.inArray || s.stable > 1 }
 
 func (p *program) findSavePlaces() {
 	s := &p.savePlaces
@@ -41,7 +51,9 @@ func (p *program) findSavePlaces() {
 	walkOf = func(n *node, path, name string, why error, copied bool) (walk saveWalk, inline int) {
 		if n.typ == p.playerSave.argument {
 			if why == nil {
-				return func(save unsafe.Pointer, visit func(unsafe.Pointer)) { visit(save) }, 1
+				place := uint64(s.stable)
+				s.stable++
+				return func(save unsafe.Pointer, visit saveVisitor) { visit(save, place) }, 1
 			}
 			if !errors.Is(s.unstable, why) {
 				s.unstable = errors.Join(s.unstable, why)
@@ -61,6 +73,7 @@ func (p *program) findSavePlaces() {
 				why = n.unstableElements(path, name)
 			}
 			inElement, count := walkOf(n.elem, path, "", why, copied || n.collection != nil)
+			s.inArray = s.inArray || n.kind == reflect.Array && count > 0
 			walk, s.separate = n.walkElements(inElement), s.separate && (count == 0 || n.kind == reflect.Pointer)
 		}
 		s.separate = s.separate && inline <= 1
@@ -86,7 +99,7 @@ func (first saveWalk) then(next saveWalk, offset uintptr) saveWalk {
 	if next == nil {
 		return first
 	}
-	return func(value unsafe.Pointer, visit func(unsafe.Pointer)) {
+	return func(value unsafe.Pointer, visit saveVisitor) {
 		if first != nil {
 			first(value, visit)
 		}
@@ -100,13 +113,13 @@ func (n *node) walkElements(inner saveWalk) saveWalk {
 	case inner == nil:
 		return nil
 	case n.kind == reflect.Pointer:
-		return func(value unsafe.Pointer, visit func(unsafe.Pointer)) {
+		return func(value unsafe.Pointer, visit saveVisitor) {
 			if to := *(*unsafe.Pointer)(value); to != nil {
 				inner(to, visit)
 			}
 		}
 	case n.kind == reflect.Map:
-		return func(value unsafe.Pointer, visit func(unsafe.Pointer)) {
+		return func(value unsafe.Pointer, visit saveVisitor) {
 			elem := reflect.New(n.elem.typ)
 			for it := n.value(value).MapRange(); it.Next(); {
 				elem.Elem().SetIterValue(it)
@@ -114,7 +127,7 @@ func (n *node) walkElements(inner saveWalk) saveWalk {
 			}
 		}
 	}
-	return func(value unsafe.Pointer, visit func(unsafe.Pointer)) {
+	return func(value unsafe.Pointer, visit saveVisitor) {
 		first, length := n.elements(value)
 		for i := range length {
 			inner(n.index(first, i), visit)

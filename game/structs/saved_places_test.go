@@ -192,3 +192,62 @@ func BenchmarkCommandsAmongSaves(b *testing.B) {
 		sim.Step()
 	}
 }
+
+type graveyard struct {
+	Slots      [2]delver
+	Live, Dead []*delver
+}
+
+// Another player's commands take a delver's player away, and make the next delver, within one tick.
+func TestAStructThatStaysWithoutItsPlayer(t *testing.T) {
+	for name, c := range map[string]struct {
+		spawn, vacate func(*graveyard)
+	}{
+		"array": {func(g *graveyard) { g.Slots[0] = delver{Number: 1} }, func(g *graveyard) { g.Slots[0].Number = 0 }},
+		"corpses": {
+			func(g *graveyard) { g.Live = append(g.Live, &delver{Number: 1}) },
+			func(g *graveyard) { g.Live, g.Dead = nil, append(g.Dead, g.Live...) },
+		},
+	} {
+		find := func(m *lair[graveyard], number uint32) *pouch {
+			for _, d := range append([]*delver{&m.Delvers.Slots[0]}, m.Delvers.Live...) {
+				if d.Number == number {
+					return &d.Pouch
+				}
+			}
+			return nil
+		}
+		for _, loot := range []int32{0, 4} {
+			act := func(m *lair[graveyard], _ *structs.Tick, _ uint32, kills bool) error {
+				if !kills {
+					c.spawn(&m.Delvers)
+					return nil
+				}
+				find(m, 1).Gold -= loot
+				c.vacate(&m.Delvers)
+				return nil
+			}
+			sim, err := gametest.New(structs.Rules[lair[graveyard]]{
+				Def:      game.Def{Name: "lair", Version: 1, Saves: true},
+				Handlers: []structs.Handler[lair[graveyard]]{structs.PlayerSave(find)},
+				Commands: []structs.Handler[lair[graveyard]]{structs.Command("act", act)},
+			}.Game(), game.Setup{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			sim.Saves = map[uint32][]byte{1: []byte(`{"Gold":10}`)}
+			sim.Join(game.Player{})
+			sim.Join(game.Player{})
+			for _, commands := range [][]string{{"act false"}, {"act true", "act false"}} {
+				for _, text := range commands {
+					sim.Command(2, []byte(text))
+				}
+				sim.Run(2)
+			}
+			reported := strings.Contains(fmt.Sprint(sim.Logged), "is not stored")
+			if !strings.Contains(string(sim.Saves[1]), `"Gold":10`) || reported != (loot > 0) {
+				t.Errorf("%s, with %d of loot: the save is %s; log: %q", name, loot, sim.Saves[1], sim.Logged)
+			}
+		}
+	}
+}

@@ -3,6 +3,7 @@
 package structs
 
 import (
+	"bytes"
 	"maps"
 	"math/bits"
 	"reflect"
@@ -79,6 +80,7 @@ func (m *match) noteRemoved(player uint32) {
 	}
 	delete(s.addresses, player)
 	delete(s.images, player)
+	m.checkVacated(player, at, image)
 	switch {
 	case !m.followsSaves():
 	case image == nil && (last == nil || !m.isYielded(player) && s.isStored(player, Save(nil, last))): // nothing to do
@@ -90,6 +92,20 @@ func (m *match) noteRemoved(player uint32) {
 			panic(err) // Save has made it of this type
 		}
 		put(&s.removed, player, last)
+	}
+}
+
+// checkVacated reports a change to a save that has lost its player, but is still in the state. It cannot be stored,
+// because it may be meant for the next player. image is that of the save before, if it had changed.
+func (m *match) checkVacated(player uint32, at address, image []byte) {
+	if !m.followsSaves() || !at.stable || m.isDetached(at) || reflect.ValueOf(at.save).Elem().IsZero() {
+		return
+	}
+	now := Save(nil, at.save)
+	if !bytes.Equal(now, image) && (image != nil || !m.saves.isStored(player, now)) {
+		m.warnOfSave(player, finding.Finding{Rule: "vacated-save",
+			Problem:     "the last change to a save is not stored, because its struct stays in the state without its player",
+			Consequence: "gold can be lost or doubled", Fix: "call structs.SetSaved first, or remove the struct"})
 	}
 }
 
@@ -193,17 +209,17 @@ func (m *match) findRemoved() {
 		return
 	}
 	digest := uint64(1)
-	each(m.state, func(save unsafe.Pointer) {
-		high, low := bits.Mul64(uint64(uintptr(save)), hashFactor)
+	each(m.state, func(save unsafe.Pointer, place uint64) {
+		high, low := bits.Mul64(uint64(uintptr(save))+place<<56, hashFactor)
 		digest += (high ^ low) * hashFactor
 	})
-	if digest == s.digest {
+	if digest == s.digest && !m.savePlaces.inArray {
 		return
 	}
 	present := make(map[unsafe.Pointer]bool, len(m.seats))
-	each(m.state, func(save unsafe.Pointer) { present[save] = true })
+	each(m.state, func(save unsafe.Pointer, _ uint64) { present[save] = true })
 	for _, x := range m.seats {
-		if a := s.addresses[x.Number]; a.stable && !present[addressOf(a.save)] {
+		if a := s.addresses[x.Number]; a.stable && (!present[addressOf(a.save)] || m.savePlaces.keepsVacant()) {
 			m.liveSave(x.Number)
 		}
 	}

@@ -110,7 +110,7 @@ const (
 	Topics = Behavior(journal.Format12) // a match can publish, and hears what others do
 
 	InheritedSaves = Behavior(journal.Format13) // in TypeScript, a new element that names no save gets its player's
-	FollowedSaves  = Behavior(journal.Format13) // in Go, a save's removal is noticed after whichever handler makes it
+	FollowedSaves  = Behavior(journal.Format13) // in Go, a save's removal is noticed after whichever event makes it
 	ExactClasses   = Behavior(journal.Format13) // in TypeScript, an instance that would lose fields is a mistake
 	WorldGrants    = Behavior(journal.Format13) // a world that ends hands its waiting grants to the store
 	MailGames      = Behavior(journal.Format13) // without input and Step, a long seat hold makes a game turn-based

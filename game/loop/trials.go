@@ -38,9 +38,10 @@ func (s *search) beforeStep(flush func()) {
 }
 
 // mayBeChance reports whether the last run has panicked in the Step or after it, in a match that can do without that.
+// It is no chance any more if the Step has failed in many ticks in a row.
 func (s *search) mayBeChance(err error) bool {
 	_, panicked := errors.AsType[*panicError](err)
-	return panicked && s.dice.reached && s.m.undoesSteps()
+	return panicked && s.dice.reached && s.m.undoesSteps() && s.m.faults.steps.inARow < 2*maxRolls
 }
 
 // trial is run, and repeats that with other numbers while they may be the cause. No player pays for those repeats.

@@ -17,7 +17,7 @@ import (
 
 // farewell is what players must still be told when a match has ended or has kicked them: their last reliable messages
 // and, at the end of a match, the final state. The node keeps it for as long as their seats would have been kept, since
-// any of them may be offline, with or without the server knowing. Once it is stored, only lastSeat.led changes.
+// any of them may be offline, with or without the server knowing. It does not change once it is stored.
 type farewell struct {
 	code    schema.CloseCode
 	reason  string
@@ -37,7 +37,6 @@ type lastSeat struct {
 	lens     *loop.Lens    // of the final state; nil: their own view
 	messages []keptMessage // unacknowledged, oldest first
 	state    frames        // of a kicked player: the state that the messages belong to
-	led      atomic.Bool   // a connection has been told of the transfer
 }
 
 // keptMessage is a reliable message. Its data is shared, because most go to many players.
@@ -305,9 +304,6 @@ func (x *session) tellFrom(w *farewell) bool {
 		return false
 	}
 	if p := seat.Player; seat.To.Match != "" {
-		if seat.led.Swap(true) && x.member.resume == nil { // a player token asks for a new stay
-			return false
-		}
 		x.lead(seat.To, journal.Join{ID: seat.ID, Name: p.Name, Bot: p.Bot, Claims: p.Claims})
 	}
 	switch {

@@ -282,7 +282,7 @@ func TestPlayerTokenIsNotToldOfAnEarlierStay(t *testing.T) {
 		{ErrBusy, false, schema.CloseUnavailable},
 		{ErrUnloadable, true, schema.CloseUnavailable},
 		{ErrFailed, true, schema.CloseMatchFailed},
-		{ErrUnknownMatch, true, schema.CloseMatchOver},
+		{ErrUnknownMatch, true, schema.CloseRemoved}, // the match is gone for good, and the first may have missed it
 		{ErrUnknownMatch, false, schema.CloseRemoved},
 	} {
 		inTown(t, []string{"owner"}, func(t *testing.T, w *town) {

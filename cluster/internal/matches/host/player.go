@@ -134,8 +134,7 @@ func (h *Host) subjects(q PlayerQuery) (ids []string) {
 }
 
 func (h *Host) askNode(ctx context.Context, node string, q PlayerQuery) (Whereabouts, error) {
-	got, err := peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
-	return got, err
+	return peers.Call(ctx, h.cfg.Peers, node, playerMethod, q)
 }
 
 // inTransit returns the matches that have left a node, and in which no answer has a seat.

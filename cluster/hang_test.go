@@ -58,6 +58,7 @@ func TestLoopsOutsideAMatchAreReportedToo(t *testing.T) {
 		t.Skip("waits for a hang in real time")
 	}
 	t.Parallel()
+	var armed atomic.Bool // the first match of a game is tried out
 	blocked := make(chan struct{})
 	defer close(blocked)
 	type state struct {
@@ -71,6 +72,12 @@ func TestLoopsOutsideAMatchAreReportedToo(t *testing.T) {
 	}
 	rules := structs.Rules[state]{
 		Def: game.Def{Name: "stuck", Version: 1, Named: named}, Bot: func(*state, *structs.Bot) { <-blocked },
+		Start: func(_ *state, s game.Setup) error {
+			if s.Name == "bog" && armed.Load() {
+				<-blocked
+			}
+			return nil
+		},
 	}
 	n := nodetest.Start(t, func(c *cluster.Config) { c.Games, c.Bots = []game.Def{rules.Game()}, 1 })
 	enter := func(name string) error {
@@ -83,9 +90,13 @@ func TestLoopsOutsideAMatchAreReportedToo(t *testing.T) {
 	if err := enter("meadow"); err != nil {
 		t.Fatal(err)
 	}
-	nodetest.Eventually(t, "both are problems", func() bool {
+	armed.Store(true)
+	if bog, again := enter("bog"), enter("bog"); bog == nil || again == nil {
+		t.Fatalf("the errors are %v and %v", bog, again)
+	}
+	nodetest.Eventually(t, "each is one problem", func() bool {
 		body := string(nodetest.Do(t, "GET", n.AdminURL()+"/v1/problems", "").Body)
 		return strings.Count(body, "Def.Named of stuck") == 1 && strings.Contains(body, "(bot ") &&
-			strings.Count(body, "hang_test.go:") >= 2
+			strings.Count(body, "(start)") == 1 && strings.Count(body, "hang_test.go:") >= 3
 	})
 }

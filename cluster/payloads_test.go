@@ -20,18 +20,18 @@ func TestTruncatedStringsAreProblems(t *testing.T) {
 	t.Parallel()
 	const truncated = "strings in state.text of game scroll"
 	for _, c := range []struct {
-		large  bool
+		length int
 		format journal.Format
 		want   []string
 	}{
-		{false, journal.Previous, []string{truncated}},
-		{false, journal.Latest(), nil},
-		{true, journal.Latest(), nil},
-		{true, journal.Previous, nil},
+		{game.MaxLargePayload + 1, journal.Previous, []string{truncated}},
+		{game.MaxLargePayload + 1, journal.Latest(), []string{truncated}},
+		{game.MaxLargePayload, journal.Previous, nil},
+		{game.MaxLargePayload, journal.Latest(), nil},
 	} {
 		def := structs.Rules[scroll]{
-			Def:  game.Def{Name: "scroll", Version: 1, Unattended: true, LargePayloads: c.large},
-			Step: func(s *scroll, _ *structs.Tick) { s.Text = strings.Repeat("x", game.MaxLargePayload) },
+			Def:  game.Def{Name: "scroll", Version: 1, Unattended: true},
+			Step: func(s *scroll, _ *structs.Tick) { s.Text = strings.Repeat("x", c.length) },
 		}.Game()
 		n := nodetest.Start(t, func(cfg *cluster.Config) {
 			cfg.Games, cfg.ConfirmFormat = []game.Def{def}, int(c.format)
@@ -41,7 +41,7 @@ func TestTruncatedStringsAreProblems(t *testing.T) {
 		got := slices.DeleteFunc(problemTexts(t, n), func(text string) bool { return !strings.Contains(text, "scroll") })
 		slices.Sort(got)
 		if !slices.EqualFunc(got, c.want, strings.HasPrefix) {
-			t.Errorf("%t, format %d: the problems are %q", c.large, c.format, got)
+			t.Errorf("%d bytes, format %d: the problems are %q", c.length, c.format, got)
 		}
 		nodetest.Stop(t, n)
 	}

@@ -28,7 +28,7 @@ type OnlineList struct {
 	// Next is OnlineQuery.After for the following page, or "" if there is none.
 	Next string `json:"next,omitempty"`
 
-	// Partial says that players may be missing, because a node does not respond or runs a release without presence.
+	// Partial says that players may be missing, because a node does not respond.
 	Partial bool `json:"partial"`
 }
 

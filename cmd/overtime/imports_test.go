@@ -365,7 +365,7 @@ var rules = map[string]rule{
 		vocab, "cluster/internal/base/backoff", "cluster/internal/base/disk", "cluster/internal/matches/host",
 		"cluster/internal/nodes/identity", "cluster/internal/nodes/locator", "cluster/internal/nodes/lockout", "cluster/internal/base/names",
 		"cluster/internal/nodes/peers", "cluster/internal/storage/progress/database", "cluster/internal/nodes/routing",
-		"cluster/internal/storage/store", "game", "game/journal", "game/loop", "netcode",
+		"cluster/internal/base/directory", "cluster/internal/storage/store", "game", "game/journal", "game/loop", "netcode",
 	}},
 	"cluster/internal/players/diagnose": {own: []string{vocab,
 		"cluster/admin", "cluster/internal/matches/host", "cluster/internal/base/httpapi", "cluster/internal/nodes/identity",

@@ -11,6 +11,9 @@ import (
 // goroutine lies between Watch.Enter and Leave, and nothing leaves the match in between. So another goroutine can end
 // the match in place of that one, as long as it stays away from the Core.
 
+// InStart is what Config.Contain is told for the start of a match.
+const InStart = "start"
+
 // contain is Contain, or else runs f without a watch.
 func (c *Config) contain(in string, f func(*Watch)) error {
 	if c.Contain != nil {
@@ -24,7 +27,7 @@ func (c *Config) contain(in string, f func(*Watch)) error {
 func launch(cfg Config, build func(Config) (*Match, error)) (*Match, error) {
 	var m *Match
 	var err error
-	hang := cfg.contain("start", func(w *Watch) {
+	hang := cfg.contain(InStart, func(w *Watch) {
 		watched := cfg
 		watched.watch = w
 		m, err = build(watched)
@@ -55,6 +58,8 @@ func (m *Match) giveUp(hang error) {
 		last.Failure = game.CutText(hang.Error(), maxFailure)
 		if m.cfg.World {
 			refusal = RefusedFailed
+		} else {
+			text = "the game logic has stopped responding"
 		}
 	}
 	if held := m.infos.held; len(held) > 0 && held[0].parts == partOutbox && held[0].tick == last.Tick {

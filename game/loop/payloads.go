@@ -40,11 +40,6 @@ func (c *Core) limitTexts(r *game.Rows) {
 // LargePayloads reports whether game.Def.LargePayloads applies to the match. Any goroutine.
 func (m *Match) LargePayloads() bool { return m.core.largePayloads() }
 
-// StringsWaitForFormat reports whether a game's strings have only game.MaxText bytes in a cluster that writes a format.
-func StringsWaitForFormat(def game.Def, f journal.Format) bool {
-	return !behavior.LongValues.In(f) && !def.LargePayloads
-}
-
 // errTooLong fails a tick that has lengthened a string beyond its limit. If no event has, the tick stands.
 var errTooLong = fmt.Errorf("%w: a string is too long", errStateLimit)
 

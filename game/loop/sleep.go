@@ -14,13 +14,19 @@ import (
 // longestLiveHold is the longest seat hold, in seconds, of a match that is not played by mail.
 const longestLiveHold = 10 * 60
 
+// eventDriven is a match of package structs.
+type eventDriven interface {
+	// EventDriven reports whether the game has neither input nor Step, so that a tick without events changes nothing.
+	EventDriven() bool
+}
+
 // Sleeps reports whether a game's match can sleep if it holds seats for so many seconds: it is a game.Sleeper, or it is
 // played by mail. Like game.AsSleeper, it does not look through wrappers.
 func Sleeps(m game.Match, seatHold int) bool {
 	if _, ok := game.AsSleeper(m); ok || seatHold <= longestLiveHold {
 		return ok
 	}
-	typed, ok := m.(running.Match)
+	typed, ok := m.(eventDriven)
 	return ok && typed.EventDriven()
 }
 

@@ -9,7 +9,7 @@ func (m *match) CanSleep() bool {
 		m.EventDriven() && slices.ContainsFunc(r.Handlers, func(h callback) bool { return h.trigger == onTimer })
 }
 
-// EventDriven implements running.Match.
+// EventDriven tells loop.Sleeps whether the game has neither input nor Step.
 func (m *match) EventDriven() bool { return m.rules.Step == nil && m.rules.Input.apply == nil }
 
 // NextDeadline implements game.Sleeper.

@@ -17,7 +17,7 @@ import "github.com/overtime-server/overtime/game"
 //   - game.Seer and binding.Predictor: prediction would step the wrapper too. It takes sandbox.Unwrapped.
 //     loop.Match.Seer steps nothing, and so uses Find.
 //   - rope.Saver: Restore would replace the wrapper by a bare match. Save and Load give the same bytes and hashes.
-//   - game.AsSleeper: a match that is being developed or replayed stays awake, unless it is a world.
+//   - game.AsSleeper and loop.Sleeps: a match that is being developed or replayed stays awake, unless it is a world.
 
 // A Wrapper is a match of this module that runs the game's own match; see package sandbox.
 type Wrapper interface {

@@ -45,8 +45,6 @@ type Match interface {
 	Hears() []game.TopicKey
 	// Scripted reports whether the handlers run in an engine.
 	Scripted() bool
-	// EventDriven reports whether the game has neither input nor Step, so that a tick without events changes nothing.
-	EventDriven() bool
 	// AddMemory adds what every tick uses.
 	AddMemory(s *prefetch.Set)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/pprof"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -53,8 +54,11 @@ func Inspect(label string) *Hang {
 		if len(pcs) == 0 || !isRoot && function(pcs[len(pcs)-1]) == "runtime.goexit" {
 			continue
 		}
-		at := lines(pcs)
-		return &Hang{At: strings.Join(at[:min(len(at), maxLines)], " < "), Busy: function(pcs[0]) != "runtime.gopark"}
+		busy := function(pcs[0]) != "runtime.gopark"
+		at := lines(slices.DeleteFunc(pcs, func(pc uintptr) bool {
+			return strings.HasPrefix(function(pc), module+"game/structs.")
+		}))
+		return &Hang{At: strings.Join(at[:min(len(at), maxLines)], " < "), Busy: busy}
 	}
 	return &Hang{Busy: true}
 }

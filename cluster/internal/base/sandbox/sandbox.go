@@ -77,9 +77,10 @@ func lines(pcs []uintptr) (lines []string) {
 	return lines
 }
 
+const module = "github.com/overtime-server/overtime/"
+
 // ours reports whether a function is of the server, which calls the rules and is called by them.
 func ours(f runtime.Frame) bool {
-	const module = "github.com/overtime-server/overtime/"
 	if strings.HasSuffix(f.File, "_test.go") { // tests have rules of their own
 		return false
 	}

@@ -53,7 +53,7 @@ func TestAScriptsFailureHasNoLinesOfGo(t *testing.T) {
 // A host that asserts the type of a game.Match does not look through Match. It takes hosting.Find, or Own.
 func TestNothingIsHiddenByMistake(t *testing.T) {
 	// See hosting.Find.
-	hidden := []string{"game.Seer", "binding.Predictor", "Predictor", "Decider", "rope.Saver"}
+	hidden := []string{"game.Seer", "binding.Predictor", "Predictor", "Decider", "rope.Saver", "eventDriven"}
 	ofWrappers := []string{"staller", "Wrapper", "T"}
 	fromMatch := regexp.MustCompile(`(^|\.)(world|[mM]atch|m|w)$`) // the names that hosts give a game.Match
 	found := 0

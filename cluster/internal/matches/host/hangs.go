@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/base/names"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
 	"github.com/overtime-server/overtime/game/loop"
 )
@@ -149,11 +150,13 @@ func contained[T string | []byte](h *Host, name string, f func(T) ([]byte, error
 
 // beginWatch returns the hang that forbids the work, if there is one.
 func (h *Host) beginWatch(w *watched, match, in string) *sandbox.Hang {
-	s := &h.hangs
+	s, name := &h.hangs, names.PrefixOf(match)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, x := range s.all {
-		if x.Match == match && x.In == in && x.Returned.IsZero() && !x.pardoned {
+		// Each attempt to start a named match has another id.
+		same := x.Match == match || in == loop.InStart && name != "" && names.PrefixOf(x.Match) == name
+		if same && x.In == in && x.Returned.IsZero() && !x.pardoned {
 			return x.Hang
 		}
 	}

@@ -213,7 +213,7 @@ func (h *Host) Tally(k *vocab.Counters) {
 	for _, x := range h.Stopped() {
 		k.Stopped[x.Reason]++
 	}
-	k.Hung, k.CoresLost = map[string]int{}, h.LostCores()
+	k.Hung, k.CoresLost = map[string]int{"": 0}, h.LostCores() // so that the metric always exists
 	for _, x := range h.Hangs() {
 		k.Hung[x.Match]++
 	}

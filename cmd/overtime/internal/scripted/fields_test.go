@@ -64,7 +64,8 @@ func TestMirrorOfTheNode(t *testing.T) {
 			continue
 		}
 		name := strings.ToLower(m.Name[:1]) + m.Name[1:]
-		declared := regexp.MustCompile(`(?m)^  (async )?` + name + `[(<]`).Match(library)
+		name, option, _ := strings.Cut(name, "With") // which in TypeScript is an option of the method
+		declared := regexp.MustCompile(`(?m)^  (async )?` + name + `[(<].*(?i:` + option + `)`).Match(library)
 		if !declared || nodeMethods[name] == nil && name != "fail" {
 			t.Errorf("cluster.Node has %s: mirror it", m.Name)
 		}

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,8 +10,6 @@ import (
 	"github.com/overtime-server/overtime/cluster"
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
-	"github.com/overtime-server/overtime/cluster/internal/matches/host"
-	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/testing/simtest"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -102,21 +99,6 @@ func TestSimPresence(t *testing.T) {
 		check()
 		w.Stop(w.Nodes[1], 10*time.Second)
 		check()
-	})
-}
-
-func TestSimPresenceIsPartialBesideTheLastRelease(t *testing.T) {
-	simtest.Seeds(t, 1, func(w *simtest.World) {
-		w.Grow(2)
-		w.CreateOn(w.Nodes[0], 1)
-		time.Sleep(2 * time.Second)
-		ignoring := func(context.Context, string, host.PlayerQuery) (host.Whereabouts, error) {
-			return host.Whereabouts{}, nil
-		}
-		w.Nodes[1].Peers.Serve(peers.Handle(peers.Declare[host.PlayerQuery, host.Whereabouts]("player"), ignoring))
-		if got := seats(w.Nodes[0].Presence(w.T.Context(), "u1")); got != "u1:1 next= partial=true err=<nil>" {
-			w.T.Error(got)
-		}
 	})
 }
 

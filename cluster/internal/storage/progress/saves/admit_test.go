@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress/database"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/netcode"
@@ -27,6 +28,7 @@ func open(t *testing.T, address string, h slog.Handler) *Service {
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.host = host.New(host.Config{})
 	return s
 }
 

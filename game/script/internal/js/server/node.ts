@@ -98,7 +98,7 @@ export interface OnlineList {
   readonly players: OnlinePlayer[];
   /** `after` for the following page, if there is one. */
   readonly next?: string;
-  /** True if players may be missing, because a node does not respond or runs a release without presence. */
+  /** True if players may be missing, because a node does not respond. */
   readonly partial: boolean;
 }
 

@@ -163,7 +163,8 @@ func (c *crew) assign(ctx context.Context, wanted seats) {
 // play plays one seat until ctx ends.
 func (c *crew) play(ctx context.Context, who loop.Participant, def game.Def) {
 	seat, m := c.cfg.Seat, c.match
-	seat.Def, seat.Skill, seat.Keep = def, skill, true
+	seat.Def, seat.Skill = def, skill
+	seat.Keep = true
 	seat.Seed = uint64(crc32.ChecksumIEEE([]byte(m.ID() + who.ID)))
 	for attempt, wait := 1, retryAfter; ; attempt, wait = attempt+1, min(2*wait, maxRetry) {
 		var err error

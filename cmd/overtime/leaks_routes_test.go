@@ -272,7 +272,7 @@ func (s *leakSearch) checkRoutes() {
 
 // The search itself takes long, so this notices a new route sooner.
 func TestTheSearchForLeaksKnowsEveryRoute(t *testing.T) {
-	p := start(nil, "serve", "--listen", loopback, "--admin", loopback)
+	p := start(nil, "serve", "--listen", loopback, "--admin", loopback, "--data", t.TempDir())
 	url, _ := p.serving(t)
 	checkKnownRoutes(t, url)
 	p.signals <- os.Interrupt

@@ -45,12 +45,14 @@ func launch(cfg Config, build func(Config) (*Match, error)) (*Match, error) {
 func (m *Match) giveUp(hang error) {
 	m.hung = true
 	last := *m.Info()
-	why, text, refusal := OverFailed, m.failureText(), RefusedOver
+	why, text := OverFailed, m.failureText()
+	refusal := RefusedOver
 	switch r := m.retired.Load(); {
 	case last.Outcome != 0: // the game hangs in its final rows
 		why, text = last.Outcome, last.Outcome.String()
 	case r != nil:
-		why, text, refusal = r.why, r.text, RefusedMoved
+		why, text = r.why, r.text
+		refusal = RefusedMoved
 	case m.stopBy.Load() != 0:
 		why, text = OverShutdown, "the node stopped"
 	default:

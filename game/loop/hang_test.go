@@ -110,7 +110,8 @@ func hangAt(t *testing.T, place string, replicated bool) {
 	ok(t, err)
 	wait(4 * 30)
 
-	last, frames, calls := m.Info(), s.frames, replica.calls.Load()
+	last, frames := m.Info(), s.frames
+	calls := replica.calls.Load()
 	if last.Outcome != OverFailed || s.over != OverFailed || last.Failure != errHangs.Error() {
 		t.Fatalf("the sink has outcome %q, and the Info is %+v", s.over, last)
 	}

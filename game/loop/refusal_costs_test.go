@@ -164,7 +164,8 @@ func TestMethodsAndGrantsWaitAfterEightUndoneOnes(t *testing.T) {
 			}
 			reply, err := ask(s, n, fmt.Appendf(nil, "%q", words))
 			s.must(err)
-			if replies = append(replies, reply); n == 150 && s.tick() > 9 {
+			replies = append(replies, reply)
+			if n == 150 && s.tick() > 9 {
 				t.Errorf("%s: %d reloads in the first tick", kind, s.reruns)
 			}
 		}
@@ -191,7 +192,8 @@ func TestRefusedMethodWaitsAloneAndWithinABound(t *testing.T) {
 	for n := range maxWaitingCalls + 200 {
 		reply, err := s.Invoke("do", []byte(`"pay refuse"`))
 		s.must(err)
-		if replies = append(replies, reply); n%100 == 0 {
+		replies = append(replies, reply)
+		if n%100 == 0 {
 			s.tick()
 		}
 	}

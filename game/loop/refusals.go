@@ -32,7 +32,8 @@ func (m *Match) try(rec *journal.Record) error {
 	if !c.has(behavior.UndoneRefusals) {
 		return m.tryOnce(rec)
 	}
-	q, r, events := &c.causes.Requests, &m.waste.refusals, rec.Events
+	q, r := &c.causes.Requests, &m.waste.refusals
+	events := rec.Events
 	m.openRequests(rec.Tick)
 	defer q.Close()
 	err := m.tryOnce(rec)

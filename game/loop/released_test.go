@@ -231,7 +231,8 @@ func recordChronicle(t *testing.T, release string, format journal.Format) []byte
 		head.Static = "\x01\x03\x00\xfc\xffmap" // one stored block
 	}
 	if format >= journal.Format12 {
-		head.LargeSaves, head.SmallSaves, head.MergedSaves = false, true, true
+		head.LargeSaves, head.SmallSaves = false, true
+		head.MergedSaves = true
 	}
 	var file bytes.Buffer
 	w, err := journal.NewWriter(&file, head)

@@ -293,7 +293,8 @@ func (s *search) run(skips []cause.ID, many bool) (culprits []cause.ID, err erro
 	}
 	s.dice.reached, tracker.BeforeStep = false, s.beforeStep
 	err = m.try(s.rec)
-	tracker.Trace, tracker.Recover, tracker.BeforeStep = false, nil, nil
+	tracker.Trace, tracker.Recover = false, nil
+	tracker.BeforeStep = nil
 	if first != nil {
 		return culprits, first
 	}

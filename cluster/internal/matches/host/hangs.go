@@ -87,7 +87,8 @@ func (h *Host) Contain(match, in string, limit time.Duration, f func(*loop.Watch
 		case <-done:
 			return nil
 		case call := <-w.overdue:
-			if found := sandbox.Inspect(label); w.GiveUp(call) {
+			found := sandbox.Inspect(label)
+			if w.GiveUp(call) {
 				found.Early = h.stopping.Load()
 				h.noteHang(&Hang{Hang: found, Match: match, In: in}, done)
 				return found

@@ -189,7 +189,8 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 		h.cfg.Peers.AwaitClock()
 		cfg.Now = h.cfg.Peers.Now
 	}
-	if id := cfg.ID; h.Watches(cfg.Game.Name) {
+	id := cfg.ID
+	if h.Watches(cfg.Game.Name) {
 		cfg.Contain = func(in string, f func(*loop.Watch)) error { return h.Contain(id, in, HangTime, f) }
 	}
 	h.cfg.Topics.Connect(&cfg, first > 0)

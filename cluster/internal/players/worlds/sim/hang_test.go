@@ -39,8 +39,10 @@ func (p *trap) at(place string) {
 func (p *trap) games(version uint32) (games []game.Def) {
 	for _, name := range []string{"realm", "inn"} {
 		rules := fragileRealm(true)
-		rules.Def.Name, rules.Def.SaveName, rules.Def.Worlds = name, "realm", name == "realm"
-		if rules.Def.Version = version; version > 1 {
+		rules.Def.Name, rules.Def.SaveName = name, "realm"
+		rules.Def.Worlds = name == "realm"
+		rules.Def.Version = version
+		if version > 1 {
 			rules.Def.Loads = []uint32{1}
 		}
 		at := func(m *simtest.Realm, place string) {
@@ -138,7 +140,8 @@ func wantHang(w *simtest.RealmWorld, id string) {
 	count := 0
 	for _, n := range w.Alive() {
 		k := n.Operator.Counters()
-		if count += k.Hung[id]; k.CoresLost != 0 || k.NotReady {
+		count += k.Hung[id]
+		if k.CoresLost != 0 || k.NotReady {
 			w.Fail("a call that is blocked costs %s a core", n.Name)
 		}
 	}

@@ -237,7 +237,8 @@ func TestSimReleasedFailedRoundIsTriedAgain(t *testing.T) {
 	simtest.Run(t, 1, func(sim *simtest.World) {
 		rounds := make(chan cluster.Result, 8)
 		w := &simtest.DiskWorld{World: sim, Single: true, Adjust: func(c *cluster.Config) {
-			c.Games, c.SecretFile, c.Store = ballGames[ballSilver](2), "", ""
+			c.Games, c.SecretFile = ballGames[ballSilver](2), ""
+			c.Store = ""
 			c.OnResult = func(r cluster.Result, _ *cluster.Writes) { rounds <- r }
 		}}
 		names := eleventhRelease.names(w.T, "written")

@@ -97,18 +97,6 @@ func (w *farmWorld) returning() (account farmAnswer) {
 	return account
 }
 
-func (w *farmWorld) wantSeats(player string, matches ...string) {
-	w.T.Helper()
-	var got []string
-	q := host.PlayerQuery{Player: player, Seats: true}
-	for _, seat := range w.Alive()[0].Host.Whereabouts(context.Background(), q).Seats {
-		got = append(got, seat.Match)
-	}
-	if !slices.Equal(got, slices.Sorted(slices.Values(matches))) {
-		w.Fail("%s has seats in %q, want %q", player, got, matches)
-	}
-}
-
 func TestSimAnAccountLeavesAGuestTheirSeats(t *testing.T) {
 	simtest.Seeds(t, 1, func(sim *simtest.World) {
 		w := openFarms(sim, false)

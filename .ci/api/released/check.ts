@@ -28,7 +28,7 @@ export const values = [
   same<typeof old.local>(now.local),
   same<typeof old.preloadLocal>(now.preloadLocal),
   same<typeof old.hasServer>(now.hasServer),
-  same<typeof old.showAnnouncements>(now.showAnnouncements),
+  same<ShowAnnouncements>(now.showAnnouncements),
   same<Bind>(now.bind),
   same<OpenReplay>(now.openReplay),
   same<ShowReplayBar>(now.showReplayBar),
@@ -45,6 +45,7 @@ type OpenReplay = <G extends old.Kinds = old.AnyKinds>(
   o?: old.ReplayOptions,
 ) => old.Client<G> | undefined;
 type ShowReplayBar = <G extends old.Kinds>(client: now.Client<G>, onLeave?: () => void) => HTMLElement;
+type ShowAnnouncements = <G extends old.Kinds>(client: now.Client<G>) => () => void;
 type UseMatch = <G extends old.GameTypes = old.AnyGame>(
   enter: (o: { signal: AbortSignal }) => old.Options | now.Client | Promise<old.Options | now.Client>,
   deps?: readonly unknown[],

@@ -38,10 +38,11 @@ func (s *search) beforeStep(flush func()) {
 }
 
 // mayBeChance reports whether the last run has panicked in the Step or after it, in a match that can do without that.
-// It is no chance any more if the Step has failed in many ticks in a row.
+// It is no chance any more if the Step has failed in many ticks in a row. A runaway gets no trials, because
+// each would stall the match again.
 func (s *search) mayBeChance(err error) bool {
 	_, panicked := errors.AsType[*panicError](err)
-	return panicked && s.dice.reached && s.m.undoesSteps() && s.m.faults.steps.inARow < 2*maxRolls
+	return panicked && !isRunaway(err) && s.dice.reached && s.m.undoesSteps() && s.m.faults.steps.inARow < 2*maxRolls
 }
 
 // trial is run, and repeats that with other numbers while they may be the cause. No player pays for those repeats.
@@ -54,7 +55,7 @@ func (s *search) trial(skips []cause.ID, many bool) ([]cause.ID, error) {
 	for d.roll = 1; ; d.roll++ {
 		culprits, err := s.run(skips, many)
 		drew := c.rand != d.rand || c.cur.reseeds != d.reseeds
-		if !s.mayBeChance(err) || !drew || len(culprits) > 0 || isRunaway(err) || d.roll == maxRolls {
+		if !s.mayBeChance(err) || !drew || len(culprits) > 0 || d.roll == maxRolls {
 			return culprits, err
 		}
 		s.runs, s.spent = s.runs+1, s.spent-1

@@ -148,7 +148,7 @@ func TestMistakeCostsItsEventAndNamesItsPlace(t *testing.T) {
 		"set":      {"keep it in the state", lineOf("set")},
 		"message":  {"Match is not a message of this game", lineOf("message")},
 		"overflow": {"Match.hp is 256, which does not fit its type uint8"},
-		"nan":      {"Match.y is NaN", "after the handler command fine or command nan or input or step"},
+		"nan":      {"Match.y is NaN", `after the handler command fine or command nan or input"`},
 		"mood":     {"Match.mood is", "sad", "which does not fit oneOf("},
 		"names":    {"an element of Match.names is 7"},
 		"loop":     {"the handler command loop does not return", lineOf("loop")},

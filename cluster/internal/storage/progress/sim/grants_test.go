@@ -105,7 +105,7 @@ func TestSimGrantsWaitInOrder(t *testing.T) {
 		askFair(w, cellar, fillBags, true)
 		w.wantTokens("ga", 5*time.Second)
 		_, v := w.Stay("ga", "fair", "south")
-		w.wantTokens("ga", 20*time.Second)
+		w.wantTokens("ga", 24*time.Second) // between two rounds of offers: later grants may pass refused ones
 		askFair(w, v, fillBags, false)
 		w.wantTokens("ga", 11*time.Second, tokens...)
 	})

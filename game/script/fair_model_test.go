@@ -199,7 +199,7 @@ func (m *fairModel) compare(stored map[string]fairPurse, reports int) error {
 	return nil
 }
 
-// settled follows the end, when all bugs are mended and everybody has had the time to get their grants.
+// settled follows the end, when all bugs are fixed and everybody has had the time to get their grants.
 func (m *fairModel) settled(stored map[string]fairPurse) error {
 	if ids := slices.Sorted(maps.Keys(m.owed)); len(ids) > 0 {
 		return fmt.Errorf("%q has never run", m.owed[ids[0]])

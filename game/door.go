@@ -3,7 +3,8 @@ package game
 import "errors"
 
 // ErrWorldFull is what Def.Door returns, or wraps, to refuse a visitor only until a seat becomes free. With
-// Def.WorldLine, a player then waits in line. Otherwise, and for spectators and transfers, it is like any refusal.
+// Def.WorldLine, a player then waits in line. Otherwise, and for spectators and transfers, it is like any refusal, but
+// see [TransferResult.Full].
 var ErrWorldFull = errors.New("this world is full")
 
 // A Visitor is somebody who asks Def.Door for a seat, or to watch.
@@ -15,6 +16,8 @@ type Visitor struct {
 	Free int
 
 	Now Time // with Def.Clock
+
+	Options string // as for [Tick.Options]
 
 	// For a visitor who comes with a transfer:
 	Transfer string // its kind

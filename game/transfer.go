@@ -56,6 +56,13 @@ func (r TransferResult) Reason() string {
 	return strings.TrimPrefix(r.Err.Error(), ErrCallRefused.Error()+": ")
 }
 
+// Full reports whether the receiver has refused the transfer for lack of seats, or its door has with [ErrWorldFull].
+// Another match may then take the players.
+func (r TransferResult) Full() bool {
+	reason := r.Reason() // a match stores only the text of a refusal
+	return reason == "the match is full" || strings.Contains(reason, ErrWorldFull.Error())
+}
+
 // An Arrival is an incoming [Transfer]. Its Data is valid only during Step.
 type Arrival struct {
 	Kind string // one of Def.Arrivals

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/overtime-server/overtime/game"
@@ -175,7 +176,7 @@ func check(r *reporter, def game.Def, o Options, compare func(game.Match) []find
 //   - Nothing panics, also when the players disconnect, their seats expire, and the timers that they have started fire.
 //     A panic is not recovered.
 //   - Rows pass [game.Rows.Check], and the saved state has at most 64 MiB.
-//   - Rows, Scores, Bots, Viewpoint, ViewRows, Door and Save do not change the state.
+//   - Rows, Scores, Bots, Viewpoint, ViewRows, Listing, Door and Save do not change the state.
 //   - With Def.Exact, the same events and input produce the same saved state and rows in every tick, even if the match
 //     is saved and loaded into a new one at random ticks.
 //   - Load returns an error for truncated, extended or random data, and never panics. Data with flipped bits may load.
@@ -298,6 +299,11 @@ func checkTick(s *Sim, save []byte) error {
 	if s.Def.Bots != nil {
 		s.Def.Bots(s.Match)
 	}
+	if slices.ContainsFunc(s.Players, func(p game.Player) bool { return p.Online && !p.Spectator }) {
+		if _, err := s.Listing(); err != nil {
+			return err
+		}
+	}
 	if err := s.checkViews(); err != nil {
 		return err
 	}
@@ -309,8 +315,8 @@ func checkTick(s *Sim, save []byte) error {
 		return errors.New("the match's Save does not append to its argument")
 	}
 	if !bytes.Equal(save, again[len(prefix):]) {
-		return errors.New(s.Def.Language.Choose("calling Rows, Scores, Bots, Viewpoint, ViewRows, Door or Save",
-			"calling sees, scores, bots, viewpoint or door") + " changed the state")
+		return errors.New(s.Def.Language.Choose("calling Rows, Scores, Bots, Viewpoint, ViewRows, Listing, Door or Save",
+			"calling sees, scores, bots, viewpoint, listing or door") + " changed the state")
 	}
 	if !bytes.Equal(image, encodeRows(s.Rows, nil)) {
 		return errors.New(s.Def.Language.Choose("the match's Rows returns different rows when called twice: does it "+

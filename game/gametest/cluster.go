@@ -40,6 +40,7 @@ type Cluster struct {
 	known    map[string]bool            // ids of the players who have entered
 	seats    map[*Sim]map[uint32]string // ids of the players whose saves each match has
 	accepted []accepted
+	open     map[*Sim]string // the matches of Quickplay, with their key; see loop.ChooseSettings
 
 	deliveries []*loop.Delivery // for the next step
 }
@@ -60,7 +61,8 @@ type accepted struct {
 // NewCluster returns a Cluster that hosts the given games, and has no matches yet.
 func NewCluster(games ...game.Def) *Cluster {
 	c := &Cluster{Games: games, Saves: map[SaveKey][]byte{}, Services: map[string]Service{}, known: map[string]bool{},
-		seats: map[*Sim]map[uint32]string{}, clock: game.Clock{Time: DefaultTime, Hz: game.DefaultHz}}
+		seats: map[*Sim]map[uint32]string{}, open: map[*Sim]string{}}
+	c.clock = game.Clock{Time: DefaultTime, Hz: game.DefaultHz}
 	if len(games) > 0 {
 		c.clock.Hz = games[0].WithDefaults().Hz
 	}
@@ -117,13 +119,24 @@ func (c *Cluster) Match(to game.Destination) (*Sim, error) {
 // If the player waits for a service in the other match, a server refuses them until that is over. Enter runs that match
 // instead, until the call has its answer or times out.
 func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error) {
+	return c.EnterWith(to, p, "")
+}
+
+// EnterWith is [Cluster.Enter] for a player who brings options as JSON; see [Sim.JoinWith].
+func (c *Cluster) EnterWith(to game.Destination, p game.Player, options string) (*Sim, uint32, error) {
 	if p.ID == "" {
-		return nil, 0, errors.New("a player of a Cluster needs an ID")
+		return nil, 0, errNoID
 	}
 	s, err := c.Match(to)
 	if err != nil {
 		return nil, 0, err
 	}
+	return c.enter(s, p, options)
+}
+
+var errNoID = errors.New("a player of a Cluster needs an ID")
+
+func (c *Cluster) enter(s *Sim, p game.Player, options string) (*Sim, uint32, error) {
 	number := s.numberOf(p.ID)
 	if number == 0 {
 		if s.harness.Bans(p.ID) {
@@ -132,13 +145,14 @@ func (c *Cluster) Enter(to game.Destination, p game.Player) (*Sim, uint32, error
 		if err := c.finishLeave(s, p); err != nil {
 			return nil, 0, err
 		}
-		if err := s.Knock(game.Visitor{Player: p}); err != nil {
+		options, err := s.admit(p, options)
+		if err != nil {
 			return nil, 0, err
 		}
 		if err := c.evict(p, s); err != nil {
 			return nil, 0, err
 		}
-		number, c.known[p.ID] = s.Join(p), true
+		number, c.known[p.ID] = s.join(p, options), true
 		c.load(s, number)
 		return s, number, nil
 	}

@@ -71,7 +71,7 @@ func afterCommand(t *testing.T, effect func(hosting.Host), refusal error) []any 
 // Package structs must notice each effect, and a Sim must forget it. A new method fails here until it is listed.
 func TestARefusalUndoesEveryEffectOnTheHost(t *testing.T) {
 	others := strings.Fields(`Inputs Lineup Saw Saved NextID SawAt SawByKeyOnly RevisedInput LastInput Repeats
-		SaveIsLater SaveIsEarlier Leaver Causes NotePredicted`) // they change nothing
+		SaveIsLater SaveIsEarlier Leaver Options Causes NotePredicted`) // they change nothing
 	others = append(others, "Log", "DropDelivery", "Reseed") // they outlast a refusal
 	nothing, refusal := func(hosting.Host) {}, errors.New("no")
 	for method := range reflect.TypeFor[hosting.Host]().Methods() {

@@ -53,6 +53,9 @@ func (s *Sim) Causes() any { return s.host.Causes() }
 // Lineup implements game.Host. It is nil before the first call of [Sim.Expect].
 func (s *Sim) Lineup() game.Lineup { return s.host.Lineup() }
 
+// Options returns those with which a player has joined; see [Sim.JoinWith].
+func (s *Sim) Options(player uint32) string { return s.host.Options(player) }
+
 // Leaver returns a player even if their [game.EventLeave] is in this tick. Package structs calls it.
 func (s *Sim) Leaver(player uint32) game.Player {
 	if !s.stepping && s.Player(player) != nil {

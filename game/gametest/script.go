@@ -47,7 +47,7 @@ const (
 func (a act) apply(s *Sim) {
 	switch a.kind {
 	case actJoin:
-		s.Join(a.join)
+		s.join(a.join, string(a.data))
 	case actLeave:
 		s.Leave(a.player)
 	case actDrop:
@@ -202,13 +202,26 @@ func (d *driver) people(s *Sim) {
 
 func (d *driver) join(s *Sim, p game.Player) {
 	p.Bot = p.Bot && !d.noBots
-	d.do(s, act{kind: actJoin, join: p})
+	d.do(s, act{kind: actJoin, join: p, data: d.options(s, p)})
 	number := s.Players[len(s.Players)-1].Number
 	if s.Def.Brain != nil && !p.Spectator && d.rand.Chance(2, 3) {
 		d.brains[number] = s.Def.Brain(game.BrainSetup{
 			Seed: d.rand.Uint64(), Hz: s.Setup.Hz, Static: s.Setup.Static, Skill: d.rand.IntN(101),
 		})
 	}
+}
+
+// options returns random ones that a server would let the player in with, or none.
+func (d *driver) options(s *Sim, p game.Player) []byte {
+	typed, ok := structs.Inspect(s.Match)
+	if !ok || s.Def.Options == nil || d.rand.Chance(1, 4) {
+		return nil
+	}
+	options, err := s.admit(p, string(typed.RandomOptions(d.rand)))
+	if err != nil {
+		return nil
+	}
+	return []byte(options)
 }
 
 // play gives one player their samples: usually one, sometimes none or two.

@@ -178,10 +178,12 @@ func New(def game.Def, setup game.Setup) (*Sim, error) {
 
 // Join adds an online player and returns their number. It ignores p.Number and p.Online, and does not enforce the
 // number of seats or a lock.
-func (s *Sim) Join(p game.Player) uint32 {
+func (s *Sim) Join(p game.Player) uint32 { return s.join(p, "") }
+
+func (s *Sim) join(p game.Player, options string) uint32 {
 	p.Number, p.Online = s.nextNumber(), true
 	s.Players = append(s.Players, p)
-	s.harness.Join(p)
+	s.harness.Join(p, options)
 	return p.Number
 }
 

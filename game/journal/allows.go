@@ -27,6 +27,8 @@ var firstFormats = [256]Format{
 	EventYield: Format11, game.EventSave: Format11, EventOversized: Format11,
 
 	EventDelivery: Format12, EventThrottle: Format12, EventPardon: Format12,
+
+	EventOptions: Format13,
 }
 
 // Allows reports whether an event of a kind may be written to a journal of this format. Readers must not check it:

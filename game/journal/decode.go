@@ -190,7 +190,7 @@ func decodeEvent(d *decoder) Event {
 		return e
 	}
 	e.Join = Join{ID: d.string(), Name: d.string(), Team: d.uint32()}
-	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave | flagReceipts | flagRenames)
+	flags := d.flags(flagBot | flagSpectator | flagClaims | flagSave | flagReceipts | flagRenames | flagOptions)
 	e.Join.Renames = flags&flagRenames != 0
 	e.Join.Bot, e.Join.Spectator = flags&flagBot != 0, flags&flagSpectator != 0
 	if flags&flagClaims != 0 {
@@ -201,6 +201,9 @@ func decodeEvent(d *decoder) Event {
 	}
 	if flags&flagReceipts != 0 {
 		e.Join.Receipts = string(d.bytes(MaxReceipts * ReceiptSize))
+	}
+	if flags&flagOptions != 0 {
+		e.Join.Options = d.string()
 	}
 	return e
 }

@@ -16,6 +16,7 @@ const (
 	flagSave      = 1 << 3 // lease and save follow
 	flagReceipts  = 1 << 4 // and then receipts
 	flagRenames   = 1 << 5
+	flagOptions   = 1 << 6 // they follow the receipts
 
 	flagSamples = 3      // inputs: number of samples
 	flagCounts  = 1 << 2 // inputs: merged, late and refused follow
@@ -173,6 +174,9 @@ func appendEvent(b []byte, e *Event) []byte {
 	if e.Join.Renames {
 		flags |= flagRenames
 	}
+	if e.Join.Options != "" {
+		flags |= flagOptions
+	}
 	if b = append(b, flags); flags&flagClaims != 0 {
 		b = appendString(b, e.Join.Claims)
 	}
@@ -181,6 +185,9 @@ func appendEvent(b []byte, e *Event) []byte {
 	}
 	if flags&flagReceipts != 0 {
 		b = appendString(b, e.Join.Receipts)
+	}
+	if flags&flagOptions != 0 {
+		b = appendString(b, e.Join.Options)
 	}
 	return b
 }

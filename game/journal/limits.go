@@ -12,7 +12,7 @@ const (
 	maxEvents   = 4096     // events of one record of a match with up to game.MaxSeats
 	maxInputs   = 4096     // players with inputs in one record, spectators' acknowledgements included
 	MaxData     = 64 << 10 // bytes of one event's data
-	MaxString   = 256      // bytes of an id, a name or claims
+	MaxString   = 256      // bytes of an id, a name, claims or options
 	MaxSettings = 64 << 10 // bytes of a game's settings
 	maxReason   = 1 << 10  // bytes of the reason in the end block
 	MaxRecord   = 4 << 20  // bytes of one encoded record
@@ -90,7 +90,7 @@ func (r *Record) check() error {
 		e := &r.Events[i]
 		if e.Kind == 0 || len(e.Data) > MaxData || len(e.Join.ID) > MaxString || len(e.Join.Name) > MaxString || len(e.Join.Claims) > MaxString ||
 			len(e.Join.Save) > game.MaxLargeSave || len(e.Join.Receipts) > MaxReceipts*ReceiptSize ||
-			len(e.Marks.Names) > MaxData || len(e.Join.Watch.Player) > MaxString {
+			len(e.Marks.Names) > MaxData || len(e.Join.Watch.Player) > MaxString || len(e.Join.Options) > MaxString {
 			return fmt.Errorf("%w: tick %d: event %d of kind %d, %d bytes", ErrLimit, r.Tick, i, e.Kind, len(e.Data))
 		}
 	}

@@ -117,7 +117,7 @@ const (
 	// Format12 has topics, and differs from Format11 in how a match is played.
 	Format12 Format = 12
 
-	// Format13 differs from Format12 in how a match is played.
+	// Format13 also stores players' options, and differs from Format12 in how a match is played.
 	Format13 Format = 13
 )
 
@@ -207,6 +207,9 @@ const (
 	EventThrottle
 
 	EventPardon // by an operator: the kicked player whose id is in Data may join again
+
+	// EventOptions keeps the options of the player or spectator in Join for when they connect. From Format13 on.
+	EventOptions
 )
 
 // Event is one event of a tick as it is journaled.
@@ -224,7 +227,7 @@ type Event struct {
 
 // hasJoin reports whether the event has a Join. Of that, a game.EventSave has only Save, Lease and Receipts.
 func (e *Event) hasJoin() bool {
-	return e.Kind == game.EventJoin || e.Kind == EventExpect || e.Kind == game.EventSave
+	return e.Kind == game.EventJoin || e.Kind == EventExpect || e.Kind == game.EventSave || e.Kind == EventOptions
 }
 
 // Join is who takes a seat.
@@ -236,6 +239,7 @@ type Join struct {
 	Spectator bool
 	Renames   bool   // from Format10 on: they may change Name; a game.EventRename has the new one in Data
 	Claims    string // what the player's token says besides, JSON; from Format2 on
+	Options   string `json:",omitempty"` // see game.Tick.Options; from Format13 on
 
 	// From Format4 on: the player's save (see MarkSave), and the store's permission to replace it (0: none).
 	Save  string

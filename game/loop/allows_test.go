@@ -15,7 +15,7 @@ var lastKinds = map[journal.Format]journal.EventKind{
 	journal.Format7: journal.EventClock, journal.Format8: journal.EventMinClient,
 	journal.Format9: journal.EventMinClient, journal.Format10: journal.EventTurnedAway,
 	journal.Format11: journal.EventOversized, journal.Format12: journal.EventPardon,
-	journal.Format13: journal.EventPardon,
+	journal.Format13: journal.EventOptions,
 }
 
 func TestReleasedFormatsAllowNoLaterEvents(t *testing.T) {

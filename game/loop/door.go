@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/internal/behavior"
 	"github.com/overtime-server/overtime/game/internal/calls"
 	"github.com/overtime-server/overtime/game/journal"
 )
@@ -55,9 +56,11 @@ type pass struct {
 // during hold they join without another question. The channel gets one Reply within a tick, whose error is nil or
 // ErrOver, or wraps a DoorError, and game.ErrWorldFull if the door has said so. A player who has a seat, and anybody in
 // a game without a door, may come in. Errors are ErrOver and ErrBusy. Any goroutine.
+//
+// who.Options is the result of CheckOptions for a request, and "" for a connection.
 func (m *Match) Knock(who journal.Join, hold time.Duration) (<-chan Reply, error) {
 	reply := make(chan Reply, 1)
-	if m.cfg.Game.Door == nil {
+	if m.cfg.Game.Door == nil && who.Options == "" {
 		reply <- Reply{}
 		return reply, nil
 	}
@@ -75,20 +78,31 @@ func (m *Match) KnockBehind(who journal.Join) (<-chan Reply, error) {
 func (p *planner) knock(who journal.Join, hold uint32, behind bool) error {
 	s := p.ids[who.ID]
 	if s != nil && (who.Spectator || !s.who.Spectator) || slices.Contains(p.reserved, who.ID) || p.failed {
+		if s != nil && who.Options != "" { // the first ones stay, and must last as long as the new token
+			p.keepOptions(&s.who, s.who.Options)
+		}
 		return nil
 	}
-	v := game.Visitor{Player: visitor(who)}
+	if who.Options != "" && who.Options != NoOptions && !p.core.has(behavior.PlayerOptions) {
+		return DoorError(earlyMatchText)
+	}
+	v := game.Visitor{Player: visitor(who), Options: p.optionsOf(&who)}
 	err := p.callDoor(&v, 0)
 	x, known := p.passes[who.ID]
 	switch {
 	case err != nil:
 		if !behind && !who.Spectator && errors.Is(err, game.ErrWorldFull) {
-			p.waiting = new(v.Player)
+			p.waiting = &v
 		}
 		return err
-	case behind && (p.waiting == nil || !errors.Is(p.callDoor(&game.Visitor{Player: *p.waiting}, 0), game.ErrWorldFull)):
+	case behind && (p.waiting == nil || !errors.Is(p.callDoor(new(*p.waiting), 0), game.ErrWorldFull)):
 		return ErrBehind
-	case !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
+	case who.Options != "":
+		p.keepOptions(&who, v.Options)
+		x.held = 0 // the door has decided about other options
+	}
+	switch {
+	case p.core.def.Door == nil, !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
 		return nil
 	case !known || x.spectator != who.Spectator:
 		x = pass{free: v.Free, spectator: who.Spectator}

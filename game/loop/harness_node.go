@@ -74,9 +74,12 @@ func (h *Harness) SetPlayer(x game.Player) {
 	} else if s == nil || h.player(s) == x {
 		return
 	}
-	s.who, s.away = joinOf(x, s.who.Lease), !x.Online
+	who := joinOf(x, s.who.Lease)
+	who.Options = s.who.Options
+	s.who, s.away = who, !x.Online
 	if p := c.find(x.Number); p != nil {
-		p.who, p.online = joinOf(x, 0), x.Online
+		who.Lease = 0
+		p.who, p.online = who, x.Online
 		c.contest.SetTeam(x)
 	}
 	for i := range h.plan.rec.Events {
@@ -90,8 +93,10 @@ func (h *Harness) SetPlayer(x game.Player) {
 func (h *Harness) LastNumber() uint32 { return h.lastNumber }
 
 // Join seats a player with the next number, whatever the door, a lock or the number of seats say.
-func (h *Harness) Join(x game.Player) {
-	h.plan.event(journal.Event{Kind: game.EventJoin, Player: x.Number, Join: h.addSeat(x).who})
+func (h *Harness) Join(x game.Player, options string) {
+	s := h.addSeat(x)
+	s.who.Options = options
+	h.plan.event(journal.Event{Kind: game.EventJoin, Player: x.Number, Join: s.who})
 }
 
 // Drop disconnects a player. Even a spectator stays.

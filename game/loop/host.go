@@ -171,6 +171,9 @@ func (c *Core) event(e *journal.Event) error {
 		return nil
 	case journal.EventReserve:
 		return c.noteReservations(e)
+	case journal.EventOptions:
+		c.contest.KeepOptions(c.contestTick(), e.Join.ID, e.Join.Spectator, e.Join.Options)
+		return nil
 	case journal.EventTurnedAway:
 		c.contest.TurnAway(c.contestTick(), string(e.Data))
 		return nil

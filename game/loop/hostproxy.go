@@ -146,6 +146,12 @@ func (h HostProxy) Leaver(player uint32) game.Player {
 	return hosting.Of(h.To()).Leaver(player)
 }
 
+// Options is for game.Tick.Options.
+func (h HostProxy) Options(player uint32) string {
+	defer h.done()
+	return hosting.Of(h.To()).Options(player)
+}
+
 // NotePredicted is for package structs.
 func (h HostProxy) NotePredicted(to game.Channel, msg []byte) {
 	defer h.done()

@@ -127,6 +127,8 @@ func (it *item) journaled() bool {
 		itemSync, itemRevived, itemGrant, itemForget, itemReserve, itemTurnedAway,
 		itemRename, itemPardon:
 		return true
+	case itemKnock:
+		return it.attach.Who.Options != ""
 	}
 	return false
 }

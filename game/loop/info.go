@@ -62,6 +62,8 @@ type Info struct {
 
 	Waiting int // events that wait until the game can handle them
 
+	Listing []byte // by game.Def.Listing, while somebody plays in a match that is Config.Listed; else nil
+
 	WantedBots int // by game.Def.Bots, from 0 to Seats
 	fillers    int // of Taken; see Claimed
 
@@ -122,7 +124,7 @@ func (m *Match) describe() *Info {
 	}
 	i.Removed, i.Pending = slices.Clone(c.later.banned), m.withOutbox(c.pending.ForStore())
 	i.LaterVersion = running.LaterVersion(c.world)
-	i.WantedBots = m.wantedBots()
+	i.WantedBots, i.Listing = m.wantedBots(), m.listing()
 	i.Reservations = c.contest.Reservations()
 	c.showArrivals(i)
 	c.showLineup(i, cmp.Or(m.outcome, m.plan.stop))

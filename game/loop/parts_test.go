@@ -52,7 +52,7 @@ func TestContestHasTheSamePhases(t *testing.T) {
 }
 
 func TestEverySlotIsInTheSavedState(t *testing.T) {
-	if pending.Slots != 4 || contest.Slots != 7 {
+	if pending.Slots != 4 || contest.Slots != 8 {
 		t.Error("a new slot needs a line in sections, and a value in sectionCore; then count it here")
 	}
 }

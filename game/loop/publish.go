@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"bytes"
 	"slices"
 	"sync/atomic"
 
@@ -134,6 +135,9 @@ func (m *Match) holdInfo() {
 	case m.quietness.deferred > 0: // the replica does not have this tick, so what is due stays due
 		i, parts, tick = new(*q.newest), 0, m.gate.recorded
 		i.Tick, i.TickTime, i.TickMost = m.core.tick, m.load.took, m.load.slowest()
+		if !bytes.Equal(i.Listing, m.listing()) {
+			m.Replicate(m.core.tick)
+		}
 	case parts == partOutbox: // a game may emit in every tick, which must not cost a copy of its players
 		i = new(*q.newest)
 		i.Pending = m.withOutbox(i.Pending)

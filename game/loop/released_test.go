@@ -206,6 +206,11 @@ func chronicleRecords(release string, format journal.Format) []journal.Record {
 			records[7+i].Events = append(records[7+i].Events, e)
 		}
 	}
+	if format >= journal.Format13 {
+		records[0].Events[0].Join.Options = `{"skin":1}`
+		brought := journal.Join{ID: "promised", Options: `{"skin":2}`}
+		records[7].Events = append(records[7].Events, journal.Event{Kind: journal.EventOptions, Join: brought})
+	}
 	for i := range records {
 		records[i].Tick = uint32(i + 1)
 	}

@@ -59,6 +59,10 @@ var sections = []section{
 
 	// From Format12 on.
 	savesSection(18, 0, saves.SlotLeaves),
+
+	// From Format13 on.
+	contestSection(19, contest.SlotOptions),
+	{tag: 20, append: (*Core).appendOptions, load: (*Core).loadOptions},
 }
 
 func pendingSection(tag byte, slot pending.Slot) section {

@@ -85,6 +85,7 @@ func (host) RevisedInput() bool           { return true }
 func (host) Repeats(uint32) uint32        { return 0 }
 func (host) SawByKeyOnly() bool           { return false }
 func (host) Leaver(uint32) game.Player    { return game.Player{} }
+func (host) Options(uint32) string        { return "" }
 func (host) Causes() any                  { return nil }
 
 func (host) Publish(game.Publication, hosting.Publisher) error { return nil }

@@ -134,7 +134,31 @@ func (h scripted) number(s unsafe.Pointer) uint32 {
 func (h scripted) declare() {
 	r := h.rules
 	join := func(s unsafe.Pointer, _ *Tick, p game.Player) { h.do(s, dynamic.Call{Subject: p}) }
+	joinWith := func(s unsafe.Pointer, _ *Tick, p game.Player, options unsafe.Pointer) {
+		h.do(s, dynamic.Call{Subject: p, Argument: options})
+	}
+	switch takesOptions := h.Argument != nil; {
+	case h.Role == dynamic.Door && takesOptions:
+		r.Options.door = func(s unsafe.Pointer, v game.Visitor, options unsafe.Pointer) error {
+			return h.try(s, dynamic.Call{Subject: v, Argument: options})
+		}
+		return
+	case h.Role == dynamic.Join && takesOptions:
+		r.Options.join = joinWith
+		return
+	case h.Role == dynamic.Joined && takesOptions:
+		r.joinedWith = joinWith
+		return
+	}
 	switch h.Role {
+	case dynamic.Options:
+		r.Options.typ, r.Options.defaults = h.Argument, h.Defaults
+		r.Options.check, r.Options.choose = h.Check, h.Choose
+	case dynamic.Listing:
+		r.Def.Listing = func(m game.Match) []byte {
+			result, _ := h.run(matchOf(m).state, dynamic.Call{})
+			return *result.(*[]byte)
+		}
 	case dynamic.Settings:
 		r.Settings = h.settings()
 	case dynamic.Start:

@@ -14,6 +14,8 @@ import (
 type rules struct {
 	Def                game.Def
 	Settings           settingsCallback
+	Options            optionsCallback
+	Listing            func(s unsafe.Pointer) any
 	Start              func(s unsafe.Pointer, setup game.Setup) error
 	Loaded             func(s unsafe.Pointer)
 	Door               func(s unsafe.Pointer, v game.Visitor) error
@@ -32,6 +34,8 @@ type rules struct {
 	Bot                func(view unsafe.Pointer, b *Bot)
 	InputDelay         int
 	Scores             func(s unsafe.Pointer, scores []game.Score) []game.Score // of a dynamic game
+
+	joinedWith func(s unsafe.Pointer, t *Tick, p game.Player, options unsafe.Pointer) // Joined, of one with Options
 
 	state        reflect.Type
 	extrasOffset uintptr // in a world

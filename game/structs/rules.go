@@ -37,6 +37,13 @@ type Rules[S any] struct {
 	// state that is already up to date. With Def.Exact, gametest.Check verifies that. See also [Migration].
 	Loaded func(s *S)
 
+	// Options declares what players may bring with their request for a seat; see [Options].
+	Options OptionsHandler[S]
+
+	// Listing returns a struct or a map that the list of public rooms shows to anybody, such as the map and the phase;
+	// see game.Def.Listing. It is encoded as a result is. It must not change s.
+	Listing func(s *S) any
+
 	// Door decides who gets a seat or may watch; see game.Def.Door. It must not change s.
 	Door func(s *S, v game.Visitor) error
 
@@ -147,6 +154,10 @@ func (r Rules[S]) Game() game.Def {
 	}
 	for i := range r.Handlers {
 		u.Handlers = append(u.Handlers, r.Handlers[i].callback)
+	}
+	u.Options = r.Options.optionsCallback
+	if f := r.Listing; f != nil {
+		u.Listing = func(s unsafe.Pointer) any { return f((*S)(s)) }
 	}
 	if f := r.Loaded; f != nil {
 		u.Loaded = func(s unsafe.Pointer) { f((*S)(s)) }

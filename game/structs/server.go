@@ -69,6 +69,12 @@ func (p *program) prepareServer(def *game.Def) error {
 	if err := errors.Join(p.declareCommands(), p.declareMessages(), p.declareSettings(def)); err != nil {
 		return err
 	}
+	if err := p.declareOptions(def); err != nil {
+		return err
+	}
+	if r.Listing != nil {
+		def.Listing = func(m game.Match) []byte { return matchOf(m).listing() }
+	}
 	if r.Result != nil {
 		if err := p.wire.declare(reflect.TypeOf(r.Result), "Result", nil); err != nil {
 			return err
@@ -204,6 +210,13 @@ func (p *program) declareSettings(def *game.Def) error {
 			return mistake(nameOf(h.typ)+"."+f.goName,
 				"a public setting cannot have its own JSON encoding; use a string")
 		}
+	}
+	def.CompleteSettings = func(settings []byte) ([]byte, error) {
+		v, err := h.decode(settings)
+		if err != nil {
+			return nil, err
+		}
+		return completeJSON(v)
 	}
 	def.PublicSettings = func(settings []byte) []byte {
 		v, err := h.decode(settings)

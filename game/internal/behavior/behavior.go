@@ -113,6 +113,7 @@ const (
 	FollowedSaves  = Behavior(journal.Format13) // in Go, a save's removal is noticed after whichever event makes it
 	ExactClasses   = Behavior(journal.Format13) // in TypeScript, an instance that would lose fields is a mistake
 	WorldGrants    = Behavior(journal.Format13) // a world that ends hands its waiting grants to the store
+	PlayerOptions  = Behavior(journal.Format13) // a match keeps the options that players bring
 	MailGames      = Behavior(journal.Format13) // without input and Step, a long seat hold makes a game turn-based
 )
 

@@ -41,6 +41,7 @@ type State struct {
 	carried carried
 
 	reservations []Reservation // of any match
+	options      []options     // likewise; the oldest first
 
 	index  map[string]int // into attendance, by id; derived when it is needed
 	scores []game.Score   // memory for the game's score table

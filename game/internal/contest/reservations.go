@@ -36,9 +36,10 @@ func (s *State) unreserve(id string) {
 	s.reservations = slices.DeleteFunc(s.reservations, func(r Reservation) bool { return r.Player == id })
 }
 
-// ExpireReservations drops those that do not hold in a tick.
+// ExpireReservations drops those that do not hold in a tick, and the options that are too old.
 func (s *State) ExpireReservations(tick uint32) {
 	s.reservations = slices.DeleteFunc(s.reservations, func(r Reservation) bool { return r.Until <= tick })
+	s.options = slices.DeleteFunc(s.options, func(o options) bool { return o.Until <= tick })
 }
 
 // Reservations returns a new list of them, the oldest first, or nil.

@@ -19,6 +19,9 @@ func (s *State) AdoptFormat(f journal.Format) {
 	if !behavior.StoredReservations.In(f) {
 		s.reservations = nil
 	}
+	if !behavior.PlayerOptions.In(f) {
+		s.options = nil
+	}
 	if !behavior.ReplacedPlayers.In(f) {
 		s.refusals = nil
 	}
@@ -31,23 +34,29 @@ func (s *State) AdoptFormat(f journal.Format) {
 	}
 }
 
-// ConvertTicks changes only reservations. Only a world changes its tick rate, and it has no lineup; the ticks of its
-// leavers say only who has left first.
+// ConvertTicks changes only reservations and options. Only a world changes its tick rate, and it has no lineup; the
+// ticks of its leavers say only who has left first.
 func (s *State) ConvertTicks(tick uint32, oldHz, newHz int) {
+	convert := func(until *uint32) { *until = tick + game.ConvertTicks(*until-min(*until, tick), oldHz, newHz) }
 	for i := range s.reservations {
-		r := &s.reservations[i]
-		r.Until = tick + game.ConvertTicks(r.Until-min(r.Until, tick), oldHz, newHz)
+		convert(&s.reservations[i].Until)
+	}
+	for i := range s.options {
+		convert(&s.options[i].Until)
 	}
 }
 
 // Restore takes nothing from the present state of a world. The contest belongs to the round, and goes back with it.
 // The reservations of that time have long expired.
-func (s *State) Restore(present *State, head *journal.Header, tick uint32) { s.reservations = nil }
+func (s *State) Restore(present *State, head *journal.Header, tick uint32) {
+	s.reservations, s.options = nil, nil
+}
 
 // Forget drops a player who has been deleted from a world.
 func (s *State) Forget(id string) {
 	s.leavers = slices.DeleteFunc(s.leavers, func(x Standing) bool { return x.ID == id })
 	s.unreserve(id)
+	s.dropOptions(id)
 }
 
 // A Slot is a place in the saved state of a match.
@@ -62,6 +71,7 @@ const (
 	SlotAdmittedClient
 	SlotReservations
 	SlotRefusals
+	SlotOptions
 	Slots // their number
 )
 
@@ -83,6 +93,8 @@ func (s *State) Append(b []byte, slot Slot, l codec.Layout) []byte {
 		return AppendReservations(b, s.reservations)
 	case slot == SlotRefusals && behavior.ReplacedPlayers.In(l.Format):
 		return appendRefusals(b, s.refusals)
+	case slot == SlotOptions && behavior.PlayerOptions.In(l.Format):
+		return appendOptions(b, s.options)
 	}
 	return b
 }
@@ -109,6 +121,8 @@ func (s *State) Load(r *codec.Reader, slot Slot, _ codec.Layout) {
 		s.reservations = ReadReservations(r)
 	case SlotRefusals:
 		s.refusals = readRefusals(r)
+	case SlotOptions:
+		s.options = readOptions(r)
 	}
 }
 

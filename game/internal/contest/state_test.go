@@ -60,6 +60,10 @@ lineup.entries.Since             7     ticks  =     =     =     =        =     0
 lineup.entries.Status            7     other  =     =     =     =        =     0
 lineup.entries.Team              7     other  =     =     =     =        =     0
 lineup.shared                    -     other  =     =     =     =        =     0  # for copy-on-write
+options.JSON                    13     player 0     =     =     0        0     0
+options.Player                  13     player 0     =     =     0        0     0
+options.Spectator               13     other  0     =     =     0        0     0
+options.Until                   13     ticks  0     =     ~     0        0     0
 original                         -     other  =     =     =     =        =     =  # the match saves it; see original.go
 played                           8     ticks  =     =     =     =        =     0  # not in worlds
 refusals.ID                     10     player 0     =     =     =        =     0  # not in worlds
@@ -99,6 +103,7 @@ func fullState() *State {
 		calledOff: true, attendance: []Attendance{attendance}, played: 50, admittedClient: 2,
 		leavers: []Standing{line}, carried: carried{{Player: 1, Team: 1, Points: 2}},
 		reservations: []Reservation{{Player: "a", Until: 130, Team: 1, Role: "tank", Ticket: "t"}},
+		options:      []options{{Player: "a", Spectator: true, Until: 130, JSON: `{"skin":2}`}},
 		refusals:     []Refusal{{ID: "a", Tick: 20}},
 	}
 }

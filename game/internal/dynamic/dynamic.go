@@ -34,10 +34,12 @@ const (
 	Settings     Role = "settings"     // Argument; may refuse
 	Start        Role = "start"        // Subject is a game.Setup; may refuse
 	Loaded       Role = "loaded"       //
-	Door         Role = "door"         // Subject is a game.Visitor; may refuse
-	Join         Role = "join"         // Subject is a game.Player
+	Door         Role = "door"         // Subject is a game.Visitor, and Argument their options, if any; may refuse
+	Join         Role = "join"         // Subject is a game.Player, and Argument likewise
 	Joined       Role = "joined"       // likewise
-	Renamed      Role = "renamed"      // likewise
+	Renamed      Role = "renamed"      // Subject is a game.Player
+	Options      Role = "options"      // is never run; see Handler.Defaults
+	Listing      Role = "listing"      // a []byte of JSON
 	Leave        Role = "leave"        // Number
 	Command      Role = "command"      // Number, Argument; may refuse; a Reply, or the request for its Service
 	Method       Role = "handle"       // Argument; may refuse; a Reply
@@ -78,7 +80,8 @@ type Handler struct {
 
 	Choose Chooser // for the Argument, or for the Reply of an Answer
 
-	Defaults unsafe.Pointer // of Settings; an Argument that is never changed
+	Defaults unsafe.Pointer                      // of Settings and Options; an Argument that is never changed
+	Check    func(argument unsafe.Pointer) error // of Options: whether it has the type that the game has declared
 
 	// Of PlayerSave: NewLocator is called for each match. Convert is structs.SaveConverter, or nil.
 	NewLocator func() Locator

@@ -32,6 +32,8 @@ type Extras interface {
 	SaveIsEarlier(player uint32) bool
 	// Leaver returns a player even if their game.EventLeave is in this tick, or else the zero Player.
 	Leaver(player uint32) game.Player
+	// Options implements game.Tick.Options.
+	Options(player uint32) string
 	// NotePredicted announces that the next Send is a message which a predicting client shows at once.
 	NotePredicted(to game.Channel, msg []byte)
 	// Publish sends a publication with this tick, and keeps its data. The error wraps game.ErrCallRefused.
@@ -67,6 +69,7 @@ func (defaults) LastInput(uint32) game.Input        { return game.Input{} }
 func (defaults) SaveIsEarlier(uint32) bool          { return false }
 func (defaults) SaveIsLater(uint32) bool            { return false }
 func (defaults) Leaver(uint32) game.Player          { return game.Player{} }
+func (defaults) Options(uint32) string              { return "" }
 func (defaults) NotePredicted(game.Channel, []byte) {}
 func (defaults) Causes() any                        { return nil }
 

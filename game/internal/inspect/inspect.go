@@ -50,6 +50,7 @@ type Match interface {
 
 	// These return well-formed events with random values.
 	RandomCommand(r *game.Rand) []byte
+	RandomOptions(r *game.Rand) []byte
 	RandomReply(service string, r *game.Rand) []byte
 	RandomInvocation(r *game.Rand) (method string, argument []byte)
 	RandomGrant(kind string, r *game.Rand) []byte

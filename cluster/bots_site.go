@@ -25,7 +25,8 @@ type botSite struct{ *Node }
 
 func (s botSite) Open() (list []*loop.Match) {
 	for _, m := range s.host.All() {
-		if i := m.Info(); m.Open() && i.Game == s.cfg.Games[0].Name && i.Outcome == 0 && !m.Superseded() {
+		i, plain := m.Info(), m.Labels[host.SettingsLabel] == ""
+		if m.Open() && plain && i.Game == s.cfg.Games[0].Name && i.Outcome == 0 && !m.Superseded() {
 			list = append(list, m.Match.Match)
 		}
 	}

@@ -43,6 +43,10 @@ type Visit struct {
 
 	// StableID equals Player.ID, except for an account of an earlier release; see [Caller]. It is empty for signin.
 	StableID string
+
+	// Options is the JSON of the player's options, with the game's defaults filled in, or "" in a game without any. They
+	// are the player's own words, and may have a password. For queue and ticket, they are the defaults.
+	Options string
 }
 
 // Refuse returns an error with which Config.OnAuth or a [SignIn] refuses a player, who gets status 403 and is shown the
@@ -53,7 +57,7 @@ func (c *Config) onAuth(ctx context.Context, v *playerapi.Visit) error {
 	p := v.Player
 	visit := Visit{
 		v.Request, v.Action, Player{p.ID, p.Name, p.Team, p.Bot, p.Spectator, p.Claims}, v.Account,
-		v.Game, v.Match, v.Queue, v.Skill, v.MatchName, v.Creates, v.StableID,
+		v.Game, v.Match, v.Queue, v.Skill, v.MatchName, v.Creates, v.StableID, v.Options,
 	}
 	err := c.OnAuth(ctx, &visit)
 	q := visit.Player

@@ -70,6 +70,7 @@ type Match struct {
 	held    bool                 // see Hold
 	sockets int                  // that the page has open
 	coming  map[string]time.Time // until when bots wait for a player who has got a token, by id
+	options map[string]string    // of each player, by id
 	unnamed int                  // players who have entered without an id or a name
 }
 
@@ -89,12 +90,14 @@ func Open(cfg Config) (*Match, error) {
 		return nil, err
 	}
 	m := &Match{
-		cfg: cfg, keys: keys, archive: newArchive(&cfg), coming: map[string]time.Time{},
+		cfg: cfg, keys: keys, archive: newArchive(&cfg), coming: map[string]time.Time{}, options: map[string]string{},
 		wake: make(chan struct{}, 1), settled: make(chan struct{}),
 	}
 	conn := netcode.DefaultConnConfig()
 	conn.NoCompression = true
-	m.server, err = netcode.New(netcode.Config{Keys: keys, Conn: conn, MaxRedundant: -1, Log: cfg.Log, Admit: m.admit})
+	m.server, err = netcode.New(netcode.Config{
+		Keys: keys, Conn: conn, MaxRedundant: -1, Log: cfg.Log, Identify: m.identify, Admit: m.admit,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -166,7 +166,7 @@ type seat struct {
 
 func (d *device) enter(m *Match, name string) *seat {
 	d.t.Helper()
-	token, err := m.Enter(Player{Name: name})
+	token, err := m.Enter(Player{Name: name}, nil)
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -323,7 +323,7 @@ func TestEndedMatchLeavesOnlySaves(t *testing.T) {
 			ada.command("dig")
 			end(ada)
 			time.Sleep(15 * time.Second)
-			if _, err := m.Enter(Player{}); err == nil {
+			if _, err := m.Enter(Player{}, nil); err == nil {
 				t.Errorf("%s: the match goes on", name)
 			}
 			m.Close()

@@ -43,8 +43,13 @@ func people(i *loop.Info) []Player {
 }
 
 // Enter returns a player token. Without an id, the name says who the player is, and without that the order of calls.
-func (m *Match) Enter(p Player) (string, error) {
+// options is their JSON for game.Def.Options, or nil. The door is asked when they connect.
+func (m *Match) Enter(p Player, options []byte) (string, error) {
 	i := m.match.Info()
+	checked, err := loop.CheckOptions(&m.cfg.Game, options)
+	if err != nil {
+		return "", err
+	}
 	if i.Outcome != 0 {
 		return "", errors.New("the local match is over: call local again for the next one")
 	}
@@ -60,7 +65,7 @@ func (m *Match) Enter(p Player) (string, error) {
 	} else if p.ID == "" {
 		p.ID = fmt.Sprintf("name-%.10x", sha256.Sum256([]byte(p.Name)))
 	}
-	m.coming[p.ID] = time.Now().Add(arrival)
+	m.coming[p.ID], m.options[p.ID] = time.Now().Add(arrival), checked
 	m.mu.Unlock()
 	if p.Name != "" && i.Seated(p.ID) {
 		_, _ = m.match.Rename(p.ID, p.Name) // the roster shows whether the game allows that
@@ -77,6 +82,14 @@ func (m *Match) awaitsPlayer(i *loop.Info) bool {
 	defer m.mu.Unlock()
 	maps.DeleteFunc(m.coming, func(id string, until time.Time) bool { return i.Seated(id) || time.Now().After(until) })
 	return len(m.coming) > 0
+}
+
+// identify is netcode.Config.Identify. A connection brings the options of its player's last Enter.
+func (m *Match) identify(_ context.Context, _ *netcode.Match, a *loop.Attach) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	a.Who.Options = m.options[a.Who.ID]
+	return nil
 }
 
 // admit is netcode.Config.Admit. No other match has the saves, so a player always has the same lease.

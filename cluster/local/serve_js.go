@@ -91,11 +91,14 @@ func expose(m *Match) map[string]any {
 		object[name] = functions[len(functions)-1]
 	}
 	method("enter", func(args []js.Value) any {
-		var p Player
+		var p struct {
+			Player
+			Options json.RawMessage `json:"options"`
+		}
 		var token string
 		err := decode(args[0].String(), &p)
 		if err == nil {
-			token, err = m.Enter(p)
+			token, err = m.Enter(p.Player, p.Options)
 		}
 		if err != nil {
 			return map[string]any{"error": err.Error()}

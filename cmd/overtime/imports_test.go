@@ -239,7 +239,7 @@ var rules = map[string]rule{
 	// The work of a node. The lowest is first: each may import those before it.
 	"cluster/internal/base/disk": {modules: []string{syscalls}, not: []string{"net", "log"}},
 	"cluster/internal/nodes/peers": {own: []string{vocab, "cluster/internal/nodes/link", "cluster/internal/nodes/member",
-		"cluster/internal/base/memory", "game/loop"}},
+		"cluster/internal/base/memory", "game", "game/loop"}},
 	"cluster/internal/nodes/locator":         {own: []string{vocab, "cluster/internal/nodes/peers"}},
 	"cluster/internal/base/pages":            {own: []string{vocab}, not: []string{"os", "log"}},
 	"cluster/internal/base/text":             {own: []string{"game/textfile"}, modules: []string{hujson}, not: []string{"net", "log"}},
@@ -424,7 +424,7 @@ var rules = map[string]rule{
 		"cluster/internal/base/address", "cluster/internal/matches/host", "cluster/internal/players/lobby/controller", "cluster/internal/nodes/peers", "cluster/internal/nodes/routing",
 		"cluster/admin", "cluster/internal/base/directory", "cluster/internal/nodes/member", "game", "game/journal", "game/loop", "netcode", "netcode/token", "netcode/web",
 	}},
-	"cluster/internal/nodes/routing": {own: []string{"cluster/internal/nodes/results",
+	"cluster/internal/nodes/routing": {own: []string{"cluster/internal/nodes/results", "cluster/internal/base/rooms",
 		vocab, "cluster/internal/base/directory", "cluster/internal/nodes/peers", "cluster/internal/nodes/place", "netcode/token"}},
 
 	"cluster/internal/players/lobby/controller": {own: []string{vocab,

@@ -20,7 +20,7 @@ type Connection struct {
 const RoomLabel = "room"
 
 func (m *Match) connection(player string, i *loop.Info, name string) Connection {
-	return Connection{player, name, i.ID, i.Game, m.Config().Name, m.Labels[RoomLabel] == "public"}
+	return Connection{player, name, i.ID, i.Game, m.Config().Name, m.Labels[RoomLabel] == "public" || m.Open()}
 }
 
 // Connections returns those of this node's matches, as of their released ticks, in no order.

@@ -15,20 +15,21 @@ import (
 	"github.com/overtime-server/overtime/game/loop"
 )
 
-// Visitor is what the door of a game is told about a player besides their id.
+// Visitor is what a game with a door or options is told about a player besides their id.
 type Visitor struct {
 	Name      string `json:"name,omitempty"`
 	Team      uint32 `json:"team,omitempty"`
 	Bot       bool   `json:"bot,omitempty"`
 	Spectator bool   `json:"spectator,omitempty"`
 	Claims    string `json:"claims,omitempty"`
+	Options   string `json:"options,omitempty"` // see loop.CheckOptions
 }
 
-// AskDoor asks the game's door about a player who has yet to connect, unless v is nil. A refusal wraps
-// peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their reservation. Other errors are those of
-// Ask. Any goroutine.
+// AskDoor asks the game's door about a player who has yet to connect, unless v is nil. If they may come, the match keeps
+// their options. A refusal wraps peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their
+// reservation. Other errors are those of Ask. Any goroutine.
 func (m *Match) AskDoor(ctx context.Context, player string, v *Visitor) error {
-	if v == nil || m.Config().Game.Door == nil {
+	if v == nil || m.Config().Game.Door == nil && v.Options == "" {
 		return nil
 	}
 	return m.knock(ctx, player, v, func(who journal.Join) (<-chan loop.Reply, error) { return m.Knock(who, 0) })
@@ -48,11 +49,13 @@ func (m *Match) AskDoorBehind(ctx context.Context, player string, v *Visitor) (p
 func (m *Match) knock(ctx context.Context, player string, v *Visitor,
 	knock func(journal.Join) (<-chan loop.Reply, error)) error {
 	who := journal.Join{ID: m.SeatID(player), Name: v.Name, Team: v.Team, Bot: v.Bot, Spectator: v.Spectator,
-		Claims: v.Claims}
+		Claims: v.Claims, Options: v.Options}
 	r, err := m.Ask(ctx, func() (<-chan loop.Reply, error) { return knock(who) })
 	switch {
 	case errors.Is(err, errUncertain):
 		return peers.Unavailable("the match has not answered in time")
+	case err == nil && r.Err == nil && v.Spectator && v.Options != "":
+		return m.confirm(ctx, Reservation{Player: who.ID}) // they get no seat, with which their options would be confirmed
 	case err != nil || r.Err == nil || errors.Is(r.Err, loop.ErrBehind):
 		return cmp.Or(err, r.Err)
 	}

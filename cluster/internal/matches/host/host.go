@@ -196,7 +196,7 @@ func (h *Host) begin(cfg loop.Config, o Origin, first uint32, hooks Hooks,
 	h.cfg.Topics.Connect(&cfg, first > 0)
 	seats, reserved := h.seats.follow(cfg.ID), &reservations{match: cfg.ID, index: &h.coming}
 	cfg.Awaited, cfg.Coming, cfg.Saving = reserved.awaited, h.coming.follow(cfg.ID), h.saving.follow(cfg.ID)
-	cfg.Ahead = reserved.ahead
+	cfg.Ahead, cfg.Listed = reserved.ahead, spec.Labels[RoomLabel] == "public"
 	cfg.Present = func(players []string) {
 		seats(players)
 		reserved.follow(players)

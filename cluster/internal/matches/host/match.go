@@ -18,6 +18,10 @@ import (
 // OpenLabel marks matches that quickplay may send players to when it is "true": those that it made, and those that the admin API made so.
 const OpenLabel = "open"
 
+// SettingsLabel has the key of the settings that players have chosen for an open match; see loop.ChooseSettings. Such
+// a match has the id of a room.
+const SettingsLabel = "overtime.settings"
+
 // RegionLabel is the region of a match from tickets that have named regions.
 const RegionLabel = "region"
 

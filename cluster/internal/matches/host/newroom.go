@@ -37,7 +37,7 @@ func (m *Match) KeepsSeatForFriend() bool {
 // friends are yet to come. That ends early if it is locked or deserted, or by ReleaseRooms. Any goroutine.
 func (m *Match) Gathers() bool {
 	i := m.Info()
-	if time.Since(i.Started) >= gatherTime || rooms.Code(i.ID) == "" || m.replaced.Load() {
+	if time.Since(i.Started) >= gatherTime || rooms.Code(i.ID) == "" || m.Open() || m.replaced.Load() {
 		return false
 	}
 	return !i.Locked && (i.Entered == 0 || i.Taken > 0 || m.Awaited() > 0)

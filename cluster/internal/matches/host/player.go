@@ -71,6 +71,8 @@ type Seat struct {
 	Players int    `json:"players"`
 	Seats   int    `json:"seats"`
 	Open    bool   `json:"open,omitempty"` // the player has taken it, in a match that is open to quickplay
+
+	Settings string `json:"settings,omitempty"` // the match's SettingsLabel
 }
 
 // Arrival is a seat that a transfer has given to a player who has not connected to it yet.
@@ -81,10 +83,10 @@ type Arrival struct {
 	Who   journal.Join `json:"who"`
 }
 
-// OpenSeats returns the open matches of a game in which the player has taken a seat.
-func (w *Whereabouts) OpenSeats(game string) (matches []string) {
+// OpenSeats returns the open matches of a game, with a SettingsLabel, in which the player has taken a seat.
+func (w *Whereabouts) OpenSeats(game, settings string) (matches []string) {
 	for _, seat := range w.Seats {
-		if seat.Open && seat.Game == game {
+		if seat.Open && seat.Game == game && seat.Settings == settings {
 			matches = append(matches, seat.Match)
 		}
 	}
@@ -232,7 +234,7 @@ func (h *Host) handlePlayer(ctx context.Context, _ string, q PlayerQuery) (out W
 func (h *Host) seatsAwake(player string, ids []string) (list []Seat) {
 	add := func(m *Match, open bool) {
 		if i := m.Info(); i.Outcome == 0 {
-			list = append(list, Seat{i.ID, i.Game, i.Taken, i.Seats, open})
+			list = append(list, Seat{i.ID, i.Game, i.Taken, i.Seats, open, m.Labels[SettingsLabel]})
 		}
 	}
 	for _, m := range h.Seated(player) {
@@ -252,7 +254,8 @@ func (h *Host) seatsAwake(player string, ids []string) (list []Seat) {
 func (h *Host) seatsAsleep(ctx context.Context, scope Scope, player string) (list []Seat, err error) {
 	asleep, err := h.SeatedAsleep(ctx, scope, player)
 	for _, m := range asleep {
-		list = append(list, Seat{m.ID, m.Game, m.Players, m.Seats, m.Labels[OpenLabel] == "true"})
+		open := m.Labels[OpenLabel] == "true"
+		list = append(list, Seat{m.ID, m.Game, m.Players, m.Seats, open, m.Labels[SettingsLabel]})
 	}
 	return list, err
 }

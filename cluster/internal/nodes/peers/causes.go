@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/memory"
+	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/loop"
 )
 
@@ -32,6 +33,7 @@ var causes = []struct {
 	{"unloadable", ErrUnloadable},
 	{"no_room", ErrNoRoom},
 	{"world_line", ErrWorldLine},
+	{"world_full", game.ErrWorldFull},
 	{"no_method", errNoMethod},
 }
 

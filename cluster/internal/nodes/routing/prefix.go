@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
+	"github.com/overtime-server/overtime/cluster/internal/base/rooms"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/place"
@@ -79,4 +80,15 @@ func (r *Router) Named(ctx context.Context, prefix string, thorough bool) (direc
 		return directory.Record{}, peers.Unavailable("the match is stored, and waits for other nodes")
 	}
 	return r.disk.Wake(ctx, prefix)
+}
+
+// NewRoomID returns an id whose code is free. While the database is down, a room that sleeps there may have it.
+func (r *Router) NewRoomID(ctx context.Context) string {
+	for tries := 0; ; tries++ {
+		id := rooms.NewID()
+		prefix := id[:directory.RoomPrefix]
+		if r.Room(ctx, prefix) == "" && (tries >= 2 || !r.MayExist(ctx, prefix)) {
+			return id
+		}
+	}
 }

@@ -21,13 +21,16 @@ type OpenMatch struct {
 	Fading  bool     `json:"fading,omitempty"`  // about to end for lack of players, unless somebody is on their way
 	Locked  bool     `json:"locked,omitempty"`  // it takes nobody new
 	Arrived []string `json:"arrived,omitempty"` // players who have used their reservation
+
+	Settings string `json:"settings,omitempty"` // the key of those that its players have chosen, or ""
 }
 
 // Pending has reservations that are not known to be used, by match and player, with the time left for each.
 type Pending map[string]map[string]time.Duration
 
 // Shortlist cuts a node's report down to what the leader needs: the matches in pending, and the fullest others that have
-// room, up to most of each game. It reuses list.
+// room, up to most of each game. The fullest of each Pool is always listed, or rare settings would never meet. It reuses
+// list.
 func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 	list = slices.DeleteFunc(list, func(m OpenMatch) bool { return m.Taken >= m.Seats && pending[m.Match] == nil })
 	rank := func(m OpenMatch) int {
@@ -40,13 +43,15 @@ func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 		return cmp.Or(cmp.Compare(rank(b), rank(a)), cmp.Compare(a.Match, b.Match))
 	})
 	listed, kept := map[string]int{}, list[:0]
+	seen := map[Pool]bool{}
 	for _, m := range list {
 		if pending[m.Match] == nil {
 			listed[m.Game]++
 		}
-		if pending[m.Match] != nil || listed[m.Game] <= most {
+		if pending[m.Match] != nil || listed[m.Game] <= most || !seen[m.pool()] {
 			kept = append(kept, m)
 		}
+		seen[m.pool()] = seen[m.pool()] || m.Taken < m.Seats
 	}
 	return kept
 }
@@ -55,18 +60,19 @@ func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 // those with reservations. It is not safe for concurrent use.
 type Seats struct {
 	places  map[string]*place // by match
-	vacant  map[poolKey]*vacant
-	drained map[poolKey]string // see Drain
-	added   uint64             // places so far
+	vacant  map[Pool]*vacant  // none is empty
+	drained map[Pool]string   // see Drain
+	added   uint64            // places so far
 	held    map[seatKey]*Reservation
 	order   []*Reservation // oldest first; may hold released ones
 }
 
 type seatKey struct{ game, player string }
 
-type poolKey struct{ game, region string }
+// A Pool is the open matches in which players meet. Its fields are those of OpenMatch.
+type Pool struct{ Game, Region, Settings string }
 
-func (m *OpenMatch) pool() poolKey { return poolKey{m.Game, m.Region} }
+func (m *OpenMatch) pool() Pool { return Pool{m.Game, m.Region, m.Settings} }
 
 type place struct {
 	OpenMatch
@@ -120,8 +126,8 @@ func (v vacant) best(i int, avoid []string) *place {
 
 // NewSeats returns a Seats that honours the reservations of a State. It knows no match before the first Report.
 func NewSeats(reservations []Reservation) *Seats {
-	s := &Seats{places: map[string]*place{}, vacant: map[poolKey]*vacant{}, held: map[seatKey]*Reservation{}}
-	s.drained = map[poolKey]string{}
+	s := &Seats{places: map[string]*place{}, vacant: map[Pool]*vacant{}, held: map[seatKey]*Reservation{}}
+	s.drained = map[Pool]string{}
 	for _, r := range reservations {
 		if s.places[r.Match] == nil {
 			s.add(OpenMatch{Match: r.Match, Game: r.Game}).closed = true
@@ -154,6 +160,9 @@ func (s *Seats) rank(p *place) {
 	case p.at >= 0:
 		heap.Remove(v, p.at)
 	}
+	if len(*v) == 0 {
+		delete(s.vacant, p.pool())
+	}
 }
 
 func (s *Seats) hold(r Reservation) {
@@ -180,36 +189,38 @@ func (s *Seats) expire(now int64) {
 	}
 }
 
-// Reserve holds a seat in a region for r.Player: where they hold one already, or else in the fullest match that has
+// Reserve holds a seat in a pool for r.Player: where they hold one already, or else in the fullest match that has
 // room, so that players meet. It skips the matches in avoid. If none has room it holds the seat in r.Match, a new match
 // with so many seats, which the caller must create. If r.Match is "", it fails instead. It returns the reservation.
-func (s *Seats) Reserve(r Reservation, region string, seats int, avoid []string) (Reservation, error) {
+func (s *Seats) Reserve(r Reservation, pool Pool, seats int, avoid []string) (Reservation, error) {
 	s.expire(r.At)
 	var best *place
 	if had := s.held[seatKey{r.Game, r.Player}]; had != nil {
 		s.Release(r.Game, r.Player, had.Match)
-		if p := s.places[had.Match]; !p.closed && p.Region == region && !slices.Contains(avoid, p.Match) {
+		if p := s.places[had.Match]; !p.closed && p.pool() == pool && !slices.Contains(avoid, p.Match) {
 			best = p
 		}
 	}
-	if v := s.vacant[poolKey{r.Game, region}]; best == nil && v != nil {
+	if v := s.vacant[pool]; best == nil && v != nil {
 		best = v.best(0, avoid)
 	}
 	if best == nil {
 		if r.Match == "" {
 			return r, ErrNoSeat
 		}
-		best = s.add(OpenMatch{Match: r.Match, Game: r.Game, Region: region, Seats: max(1, seats)})
+		best = s.add(OpenMatch{
+			Match: r.Match, Game: r.Game, Region: pool.Region, Settings: pool.Settings, Seats: max(1, seats),
+		})
 	}
 	r.Match = best.Match
 	s.hold(r)
 	return r, nil
 }
 
-// HeldIn returns the match of a region in which a player has a reservation at a time, or "".
-func (s *Seats) HeldIn(now int64, game, player, region string) string {
+// HeldIn returns the match of a pool in which a player has a reservation at a time, or "".
+func (s *Seats) HeldIn(now int64, player string, pool Pool) string {
 	s.expire(now)
-	if r := s.held[seatKey{game, player}]; r != nil && s.places[r.Match].Region == region {
+	if r := s.held[seatKey{pool.Game, player}]; r != nil && s.places[r.Match].pool() == pool {
 		return r.Match
 	}
 	return ""
@@ -218,14 +229,23 @@ func (s *Seats) HeldIn(now int64, game, player, region string) string {
 // Drain returns the match to avoid so that its room becomes free: the emptiest, and then the same one while it lasts.
 // It is "" if none has a free seat.
 func (s *Seats) Drain(game, region string) string {
-	pool := poolKey{game, region}
-	if s.places[s.drained[pool]] == nil {
-		delete(s.drained, pool)
-		if v := s.vacant[pool]; v != nil && len(*v) > 0 {
-			s.drained[pool] = slices.MinFunc(*v, func(a, b *place) int { return a.filled() - b.filled() }).Match
+	key := Pool{Game: game, Region: region} // one match for all settings
+	if s.places[s.drained[key]] != nil {
+		return s.drained[key]
+	}
+	delete(s.drained, key)
+	var all []*place
+	for pool, v := range s.vacant {
+		if pool.Game == game && pool.Region == region {
+			all = append(all, *v...)
 		}
 	}
-	return s.drained[pool]
+	if len(all) > 0 {
+		s.drained[key] = slices.MinFunc(all, func(a, b *place) int {
+			return cmp.Or(a.filled()-b.filled(), cmp.Compare(a.Settings, b.Settings))
+		}).Match
+	}
+	return s.drained[key]
 }
 
 // Empty reports whether a match is known to have neither players nor reservations.
@@ -249,7 +269,7 @@ func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 		if p == nil {
 			p = s.add(m)
 		}
-		if m.Game = p.Game; m.Region != p.Region { // it changes its heap
+		if m.Game = p.Game; m.pool() != p.pool() { // it changes its heap
 			s.Close(m.Match)
 		}
 		p.OpenMatch, p.closed, p.reported = m, false, now

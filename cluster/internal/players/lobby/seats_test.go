@@ -11,7 +11,7 @@ import (
 // reserve asks for a seat in a match of four, and returns the match; "new" if one has to be created.
 func reserve(t *testing.T, s *Seats, at time.Duration, player string, avoid ...string) string {
 	t.Helper()
-	r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: "new", At: int64(at)}, "", 4, avoid)
+	r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: "new", At: int64(at)}, Pool{Game: "tag"}, 4, avoid)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestNeverOverbooked(t *testing.T) {
 	present, coming := map[string][]string{}, map[string]string{}
 	for i := range 3000 {
 		player := fmt.Sprint("p", i)
-		r, _ := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i)}, "", 4, nil)
+		r, _ := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i)}, Pool{Game: "tag"}, 4, nil)
 		coming[player] = r.Match
 		for player, match := range coming {
 			if rng.IntN(4) == 0 {
@@ -104,7 +104,7 @@ func BenchmarkSeat(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		r := Reservation{Game: "tag", Player: fmt.Sprint("p", i), Match: "new",
 			At: int64(i) * int64(10*time.Millisecond)}
-		if _, err := s.Reserve(r, "", 16, nil); err != nil {
+		if _, err := s.Reserve(r, Pool{Game: r.Game}, 16, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -115,7 +115,7 @@ func TestSeatsForgetFullMatches(t *testing.T) {
 	s := NewSeats(nil)
 	for i := range 60_000 {
 		now, player := int64(i)*int64(time.Millisecond), fmt.Sprint("p", i)
-		r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i), At: now}, "", 4, nil)
+		r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i), At: now}, Pool{Game: "tag"}, 4, nil)
 		if err != nil || r.Match != fmt.Sprint("m", i-i%4) {
 			t.Fatalf("player %d: %+v, %v", i, r, err)
 		}
@@ -139,6 +139,39 @@ func TestShortlist(t *testing.T) {
 		got = append(got, m.Match)
 	}
 	if want := []string{"awaited", "two", "one", "other"}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+func TestPlayersMeetOnlyWithinAPool(t *testing.T) {
+	s := NewSeats(nil)
+	teams := open("teams", 3)
+	teams.Settings = "teams"
+	s.Report(0, []OpenMatch{open("plain", 1), teams})
+	var got []string
+	for i, settings := range []string{"", "teams", "rare", ""} { // the same player changes their mind
+		r := Reservation{Game: "tag", Player: "ann", Match: fmt.Sprint("new", i)}
+		r, _ = s.Reserve(r, Pool{Game: "tag", Settings: settings}, 4, nil)
+		got = append(got, r.Match)
+	}
+	if want := []string{"plain", "teams", "new2", "plain"}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+	s.Release("tag", "ann", "plain")
+	s.Prune(1)
+	if len(s.vacant) != 0 {
+		t.Errorf("%d empty pools remain", len(s.vacant))
+	}
+}
+
+func TestShortlistHasTheFullestOfEachPool(t *testing.T) {
+	rare, emptier := open("rare", 1), open("emptier", 0)
+	rare.Settings, emptier.Settings = "rare", "rare"
+	var got []string
+	for _, m := range Shortlist([]OpenMatch{emptier, rare, open("two", 2), open("three", 3)}, nil, 1) {
+		got = append(got, m.Match)
+	}
+	if want := []string{"three", "rare"}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }

@@ -21,6 +21,7 @@ import (
 // enterRequest is the body of POST /v1/enter.
 type enterRequest struct {
 	location
+	brought
 	Game      string `json:"game,omitempty" doc:"default: the node's first game"`
 	MatchName string `json:"match_name" doc:"name of the match, which the game's Def.Named must accept"`
 	Name      string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
@@ -47,6 +48,9 @@ func (a *API) enter(r *http.Request, in enterRequest) (Place, error) {
 	}
 	v := Visit{Action: "enter", Game: def.Name, MatchName: spec.Name, Player: token.Player{Bot: in.Bot}}
 	v.typedName = in.Name
+	if err := a.takeOptions(&v, in.brought); err != nil {
+		return Place{}, err
+	}
 	v.Creates = !in.Existing && (a.cfg.OnAuth == nil || !a.cfg.Worlds.MayExist(r.Context(), def, spec.Name))
 	place, err := a.enterNamed(r, g, v, def, spec, regions)
 	if errors.Is(err, worlds.ErrMissing) && !in.Existing { // it has ended just now, and OnAuth has to know
@@ -116,9 +120,10 @@ func (a *API) namedSeat(r *http.Request, where whereabouts, at attempt, hasLine 
 				rec, err = a.reserveSeat(ctx, rec.Match, who)
 				err = forOneMatch(err)
 			}
-			// Clients wait longer for a connection than for a place. But that would not go by the order of a line.
+			// Clients wait longer for a connection than for a place. But that would not go by the order of a line,
+			// and would bring no options.
 			match, revives := errors.AsType[routing.RevivingError](err)
-			if revives && !(hasLine && (at.behind || at.Called)) {
+			if revives && !who.hasOptions && !(hasLine && (at.behind || at.Called)) {
 				return string(match), directory.Record{Match: string(match), Owner: a.peers.ID()}, nil
 			}
 			ending := errors.Is(err, vocab.ErrOver) || errors.Is(err, vocab.ErrNotFound)

@@ -25,6 +25,7 @@ import (
 
 // joinRequest is the body of POST /v1/join and /v1/watch.
 type joinRequest struct {
+	brought
 	Match string `json:"match_id,omitempty"`
 	Code  string `json:"code,omitempty" doc:"room code as typed or pasted; replaces match_id"`
 	Name  string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
@@ -131,6 +132,11 @@ func (j *joining) join(at attempt) (Place, error) {
 	if j.seatIn != match {
 		v := Visit{Action: "join", Game: got.Game, Match: match, MatchName: got.Name, typedName: j.in.Body.Name}
 		v.Player.Team = got.Team
+		if match == j.match { // those for the match that has sent the player on are not for this one
+			if err := j.takeOptions(&v, j.in.Body.brought); err != nil {
+				return Place{}, err
+			}
+		}
 		j.seat, j.seatIn = j.seating(r, j.guest, v), match
 	}
 	place, err := j.seat(func(who applicant) (string, directory.Record, error) {

@@ -26,6 +26,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/worlds"
 	"github.com/overtime-server/overtime/cluster/internal/storage/progress"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/journal"
 	"github.com/overtime-server/overtime/netcode"
 	"github.com/overtime-server/overtime/netcode/token"
 )
@@ -66,6 +67,7 @@ type Config struct {
 	ShownSave func(games []game.Def, stored []byte) []byte // what a player may read of the save that those share
 
 	AwaitFormat func(context.Context) error // until the node knows by which rules players sign in
+	Format      func() journal.Format       // in which the cluster begins matches
 
 	Settings func() *Settings                          // the current ones
 	OnAuth   func(ctx context.Context, v *Visit) error // may be nil

@@ -2,8 +2,10 @@ package playerapi
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/internal/base/directory"
@@ -11,18 +13,23 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
 	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/lockout"
+	"github.com/overtime-server/overtime/cluster/internal/nodes/peers"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby"
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 	"github.com/overtime-server/overtime/netcode/token"
 )
 
 // quickplayRequest is the body of POST /v1/quickplay. All of it is optional.
 type quickplayRequest struct {
 	location
+	brought
 	Game string `json:"game,omitempty" doc:"default: the node's first game"`
 	Name string `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Bot  bool   `json:"bot,omitempty" doc:"shown as a bot"`
+
+	Settings json.RawMessage `json:"settings,omitempty" doc:"as for a room, if the game has Def.QuickplaySettings"`
 }
 
 func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) {
@@ -39,20 +46,46 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 		return Place{}, err
 	}
 	v := Visit{Action: "quickplay", Game: def.Name, Player: token.Player{Bot: asked.Bot}, typedName: asked.Name}
+	if err := a.takeOptions(&v, asked.brought); err != nil {
+		return Place{}, err
+	}
+	wish := sync.OnceValues(func() (controller.SeatRequest, error) { return a.seatRequest(&def, asked.Settings) })
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
 	need := controller.SeatNeed(def.Name, regions)
 	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
-		in := controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Regions: regions}
-		in.Existing = def.Worlds
-		if called {
-			in.Turn = &access
-		}
-		return seat(a.openSeat(r, where, in))
+		return seat(func(who applicant) (string, directory.Record, error) {
+			in, err := wish() // the game's code runs only for an authorized player
+			if err != nil {
+				return "", directory.Record{}, err
+			}
+			in.Regions = regions
+			if called {
+				in.Turn = &access
+			}
+			return a.openSeat(r, where, in)(who)
+		})
 	})
 	if asked.Bot && lockout.Of(err) == lockout.ServerFull { // such as those of bots.Reside, which ask again and again
 		err = lockout.Mark("", err)
 	}
 	return place, err
+}
+
+// seatRequest begins the request of a player who may have asked for settings.
+func (a *API) seatRequest(def *game.Def, asked []byte) (in controller.SeatRequest, err error) {
+	in = controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Existing: def.Worlds}
+	in.Settings, err = askRoom(def.Name, func() (settings []byte, err error) {
+		settings, in.SettingsKey, err = loop.ChooseSettings(def, asked)
+		return settings, err
+	})
+	switch {
+	case in.SettingsKey == "":
+	case a.cfg.MaxRooms == 0:
+		err = errNoRooms
+	case a.cfg.Format() < loop.OptionsFormat:
+		err = errUnconfirmed
+	}
+	return in, err
 }
 
 // errUnnamed refuses a match that would be a copy of a world: Def.Named is not asked about it, and what players earn in
@@ -68,7 +101,7 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 		if rec, ok := a.onward(r.Context(), where, ofGame); ok {
 			return rec.Match, rec, a.rename(r.Context(), rec.Match, who)
 		}
-		for _, kept := range where().OpenSeats(in.Game) { // a player who reloads the page goes back there
+		for _, kept := range where().OpenSeats(in.Game, in.SettingsKey) { // a player who reloads goes back there
 			if rec, err := a.router.Running(r.Context(), kept); err == nil {
 				return kept, rec, a.rename(r.Context(), kept, who)
 			}
@@ -80,6 +113,9 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 			}
 			return match, rec, err
 		}
+		if in.SettingsKey != "" {
+			return a.chosenSeat(r, in)
+		}
 		mayStart, done := a.limits.start(a.caller(r))
 		defer func() { done(match) }()
 		limited := in
@@ -90,6 +126,25 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 		}
 		return match, rec, err
 	}
+}
+
+// chosenSeat is runningSeat for a player who has chosen settings. A new match has the limits of a room.
+func (a *API) chosenSeat(r *http.Request, in controller.SeatRequest) (match string, rec directory.Record, err error) {
+	existing := in
+	existing.Existing = true
+	match, rec, err = a.runningSeat(r.Context(), existing)
+	if !errors.Is(err, vocab.ErrFull) && !errors.Is(err, peers.ErrRefused) {
+		return match, rec, err
+	}
+	done, err := a.limits.createRoom(a.caller(r), a.freeRooms())
+	if err != nil {
+		return "", rec, err
+	}
+	defer func() { done(match) }()
+	if match, rec, err = a.runningSeat(r.Context(), in); outcomeOf(err).Refused() {
+		a.limits.refund(a.caller(r), false)
+	}
+	return match, rec, err
 }
 
 // runningSeat finds a seat in a match that runs. One that has just ended the lobby forgets in a moment.

@@ -22,7 +22,7 @@ import (
 const (
 	ownRoomsLife = 200 * time.Millisecond
 	roomPageLife = 400 * time.Millisecond // on the lister, and again on the node that has asked
-	allRoomsLife = time.Second
+	allRoomsLife = 700 * time.Millisecond
 
 	listerTime = peers.CallTime + time.Second // longer than the lister waits for a busy node
 
@@ -41,6 +41,7 @@ type room struct {
 	Players  int             `json:"players"`
 	Seats    int             `json:"seats"`
 	Settings json.RawMessage `json:"settings,omitempty" doc:"those that the game declares public, if at most 256 bytes"`
+	Listing  json.RawMessage `json:"listing,omitempty" doc:"what the game lists of the room's present state"`
 	Region   string          `json:"region,omitempty"`
 }
 
@@ -49,11 +50,19 @@ type roomPage struct {
 	Next  string `json:"next,omitempty"`
 }
 
-// roomQuery selects a page. Between nodes, the zero value selects all rooms.
+// listQuery is that of GET /v1/rooms.
+type listQuery struct {
+	Game     string `query:"game" doc:"default: all games"`
+	Listing  string `query:"listing" doc:"a JSON object: only rooms whose listing has these values"`
+	Settings string `query:"settings" doc:"a JSON object: only rooms whose public settings have these values"`
+	After    string `query:"after" doc:"cursor: next of the previous page"`
+	Limit    int    `query:"limit" min:"1" max:"100" default:"20"`
+}
+
+// roomQuery selects a page without a filter. The zero value selects all rooms.
 type roomQuery struct {
-	Game  string `query:"game" doc:"default: all games"`
-	After string `query:"after" doc:"cursor: next of the previous page"`
-	Limit int    `query:"limit" min:"1" max:"100" default:"20"`
+	Game, After string
+	Limit       int
 }
 
 // cut returns the page of a sorted list, and the room after it.
@@ -74,16 +83,26 @@ func (q roomQuery) cut(list []room) []room {
 // whole list.
 type roomList struct {
 	own, asked, gathered, all progress.PageCache[roomQuery, []room]
+
+	filterable progress.PageCache[roomQuery, []filterableRoom] // the whole list, as the lister has it
 }
 
-func (a *API) listRooms(r *http.Request, in roomQuery) (roomPage, error) {
+func (a *API) listRooms(r *http.Request, in listQuery) (roomPage, error) {
 	if _, err := a.identify(r, ""); err != nil {
 		return roomPage{}, err
 	}
-	in.Game, in.After = in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)]
-	list, cached := a.roomList.asked.Get(in, roomPageLife, maxRoomPages, a.askLister)
-	if !cached {
-		list = a.askLister(in)
+	filter, err := parseFilter(in)
+	if err != nil {
+		return roomPage{}, err
+	}
+	q := roomQuery{in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)], in.Limit}
+	var list []room
+	if len(filter.listing)+len(filter.settings) > 0 {
+		list = a.filterRooms(q, filter)
+	} else if page, cached := a.roomList.asked.Get(q, roomPageLife, maxRoomPages, a.askLister); cached {
+		list = page
+	} else {
+		list = a.askLister(q)
 	}
 	if len(list) > in.Limit {
 		return roomPage{list[:in.Limit], list[in.Limit-1].Code}, nil
@@ -141,7 +160,7 @@ func (a *API) ownRooms(roomQuery) (list []room) {
 			continue
 		}
 		x := room{Code: code, Game: i.Game, Host: i.Roster[first].Name, Players: i.Claimed(), Seats: i.Seats}
-		x.Region = a.peers.Meta().Region
+		x.Region, x.Listing = a.peers.Meta().Region, i.Listing
 		if settings := m.PublicSettings(); len(settings) <= maxListedSettings && json.Valid(settings) {
 			x.Settings = settings
 		}

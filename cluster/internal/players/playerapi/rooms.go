@@ -1,7 +1,6 @@
 package playerapi
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/players/lobby/controller"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/journal"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // codeDelay is how long a record that has been sent may take to reach this node, even if only gossip carries it.
@@ -28,8 +28,11 @@ const MaxRoomSettings = journal.MaxSettings / 2
 
 var errRoomSettings = httpapi.TooLarge("the room's settings are", MaxRoomSettings)
 
+var errNoRooms = httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
+
 type roomRequest struct {
 	location
+	brought
 	Game     string          `json:"game,omitempty" doc:"default: the node's first game"`
 	Name     string          `json:"name,omitempty" doc:"display name; default: the one in the bearer token"`
 	Public   bool            `json:"public,omitempty" doc:"show the room in the list"`
@@ -50,7 +53,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 		return Place{}, err
 	}
 	if a.cfg.MaxRooms == 0 || def.Unattended { // such a match would never end
-		return Place{}, httpapi.NewProblem(http.StatusForbidden, "forbidden", "players cannot create rooms here")
+		return Place{}, errNoRooms
 	}
 	if def.Worlds {
 		return Place{}, errUnnamed(def.Name)
@@ -59,7 +62,11 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	seat, need := a.seating(r, g, Visit{Action: "room", Game: def.Name}), lobby.NewNeed("room", def.Name, regions)
+	v := Visit{Action: "room", Game: def.Name}
+	if err := a.takeOptions(&v, in.brought); err != nil {
+		return Place{}, err
+	}
+	seat, need := a.seating(r, g, v), lobby.NewNeed("room", def.Name, regions)
 	return a.inLine(r, g, need, func(access lobby.Access, _ bool) (Place, error) {
 		return seat(func(who applicant) (id string, rec directory.Record, err error) {
 			spec, err := roomSpec(def, in)
@@ -77,7 +84,7 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 			if _, known := bearerToken(r); known { // first, so that nobody waits for their own last room
 				a.host.ReleaseRooms(r.Context(), who.id)
 			}
-			id = a.newRoomID(r.Context())
+			id = a.router.NewRoomID(r.Context())
 			if err = a.cfg.Create(r.Context(), id, spec, regionsOf(access)); outcomeOf(err).Refused() {
 				a.limits.refund(a.caller(r), false)
 				return "", rec, err
@@ -88,17 +95,6 @@ func (a *API) createRoom(r *http.Request, in roomRequest) (Place, error) {
 			return id, rec, err
 		})
 	})
-}
-
-// newRoomID returns an id whose code is free. While the database is down, a room that sleeps there may have it.
-func (a *API) newRoomID(ctx context.Context) string {
-	for tries := 0; ; tries++ {
-		id := rooms.NewID()
-		prefix := id[:directory.RoomPrefix]
-		if a.router.Room(ctx, prefix) == "" && (tries >= 2 || !a.router.MayExist(ctx, prefix)) {
-			return id
-		}
-	}
 }
 
 // freeRooms returns how many more rooms fit. Sleeping rooms do not count.
@@ -123,33 +119,25 @@ func roomSpec(def game.Def, in roomRequest) (spec vocab.MatchSpec, err error) {
 	if in.Public {
 		spec.Labels[host.RoomLabel] = "public"
 	}
-	if string(in.Settings) == "null" {
-		in.Settings = nil
-	}
-	if def.Room == nil {
-		if len(in.Settings) > 0 && string(in.Settings) != "{}" {
-			return spec, httpapi.Invalid("rooms of %s have no settings (the game has no Def.Room)", def.Name)
-		}
-		return spec, nil
-	}
+	spec.Settings, err = askRoom(def.Name, func() ([]byte, error) { return loop.RoomSettings(&def, in.Settings) })
+	return spec, err
+}
+
+// askRoom returns the settings of a function that calls a game's Def.Room, or the problem.
+func askRoom(game string, ask func() ([]byte, error)) (settings []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("game %s: Def.Room panicked: %v", def.Name, p)
+			err = fmt.Errorf("game %s: Def.Room panicked: %v", game, p)
 		}
 	}()
-	settings, err := def.Room(in.Settings)
+	settings, err = ask()
 	switch {
 	case err != nil:
-		return spec, httpapi.Invalid("%v", err)
-	case len(settings) == 0:
+		return nil, httpapi.Invalid("%v", err)
 	case len(settings) > journal.MaxSettings:
-		return spec, httpapi.TooLarge("the settings that the game makes of this request are", journal.MaxSettings)
-	case !json.Valid(settings):
-		return spec, fmt.Errorf("game %s: Def.Room returned settings that are not valid JSON", def.Name)
-	default:
-		spec.Settings = settings
+		return nil, httpapi.TooLarge("the settings that the game makes of this request are", journal.MaxSettings)
 	}
-	return spec, nil
+	return settings, nil
 }
 
 // findRoom returns the match that has a code.

@@ -28,19 +28,22 @@ type Visit struct {
 	MatchName          string
 	Creates            bool
 	StableID           string
+	Options            string
 
 	inGame    string // the id under which the player takes a seat
 	typedName string // that the request has, if it may rename a player who has a seat
+	options   string // see takeOptions
 	nameStays bool   // a backend has chosen the name
 }
 
 // applicant is an authorized player as a match is told of them.
 type applicant struct {
-	id        string        // under which they take a seat
-	door      *host.Visitor // nil if the game has no door
-	spectator bool
-	renames   bool   // they may change the name under which they take a seat
-	newName   string // for a seat that they have already; "" keeps the name
+	id         string        // under which they take a seat
+	door       *host.Visitor // nil if the game has neither a door nor options
+	hasOptions bool
+	spectator  bool
+	renames    bool   // they may change the name under which they take a seat
+	newName    string // for a seat that they have already; "" keeps the name
 	attempt
 
 	// newNameIn returns newName as Config.OnAuth decides it for a match that the request has not named.
@@ -73,7 +76,13 @@ func (a *API) seating(r *http.Request, g token.Guest, v Visit) func(reservation)
 		if err := authorize(); err != nil {
 			return Place{}, err
 		}
-		return a.seatAuthorized(r, g, v, reserve)
+		settle, err := a.chargeGuess(r, &v)
+		if err != nil {
+			return Place{}, err
+		}
+		place, err := a.seatAuthorized(r, g, v, reserve)
+		settle(err)
+		return place, err
 	}
 }
 
@@ -84,6 +93,7 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 	who.newNameIn = func(match string, there gotAdmit) (string, error) {
 		again := Visit{Action: v.Action, Game: there.Game, Match: match, MatchName: there.Name, typedName: v.typedName}
 		again.Player.Team, again.Player.Bot = there.Team, p.Bot
+		again.options = v.options
 		if err := a.authorize(r, g, &again); err != nil {
 			return "", err
 		}
@@ -117,13 +127,14 @@ func (a *API) seatAuthorized(r *http.Request, g token.Guest, v Visit, reserve re
 // applicant must follow authorize.
 func (a *API) applicant(v *Visit) applicant {
 	def, _ := a.host.Games().Find(v.Game) // the match itself sees to a game that this node lacks
-	p, who := &v.Player, applicant{id: v.inGame, spectator: v.Player.Spectator}
+	p, who := &v.Player, applicant{id: v.inGame, spectator: v.Player.Spectator, hasOptions: v.hasOptions()}
 	who.renames = def.Renames && !v.nameStays && !p.Spectator
 	if who.renames && token.CleanName(v.typedName) != "" {
 		who.newName = p.Name // as OnAuth has left it
 	}
-	if def.Door != nil {
+	if def.Door != nil || v.options != "" {
 		who.door = &host.Visitor{Name: p.Name, Team: p.Team, Bot: p.Bot, Spectator: p.Spectator, Claims: p.Claims}
+		who.door.Options = v.options
 	}
 	return who
 }
@@ -177,6 +188,7 @@ func (a *API) authorize(r *http.Request, g token.Guest, v *Visit) (err error) {
 		return nil
 	}
 	asked := *v
+	asked.Options = a.completeOptions(v)
 	err = a.cfg.OnAuth(r.Context(), &asked)
 	if refusal, ok := errors.AsType[Refusal](err); ok {
 		return httpapi.NewProblem(http.StatusForbidden, "refused", string(refusal))

@@ -44,6 +44,9 @@ func (a *API) watch(r *http.Request, in joinRequest) (Place, error) {
 	}
 	v := Visit{Action: actionWatch, Game: got.Game, Match: match, MatchName: got.Name}
 	v.Player = token.Player{Spectator: true, Watch: token.Watch{Anonymous: got.KeepsWatch}}
+	if err := a.takeOptions(&v, in.brought); err != nil {
+		return Place{}, err
+	}
 	return a.seat(r, g, v, func(who applicant) (string, directory.Record, error) {
 		if who.door != nil {
 			if _, err := a.mayWatch(ctx, match, who); err != nil {

@@ -1,6 +1,7 @@
 package scripted
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -49,7 +50,7 @@ func (h hooks) onAuth(ctx context.Context, v *cluster.Visit) error {
 		},
 		"action": v.Action, "account": v.Account, "game": v.Game, "match": v.Match, "queue": v.Queue,
 		"skill": v.Skill, "stableID": v.StableID,
-		"matchName": v.MatchName, "creates": v.Creates,
+		"matchName": v.MatchName, "creates": v.Creates, "options": json.RawMessage(cmp.Or(v.Options, "{}")),
 	}, &changed)
 	if reason, refused := errors.AsType[script.Refusal](err); refused {
 		return cluster.Refuse(string(reason))

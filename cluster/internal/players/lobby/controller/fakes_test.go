@@ -99,6 +99,8 @@ func (f *fakeMatches) Create(ctx context.Context, o failover.Order) (made vocab.
 	return vocab.Created{ID: o.Match}, err
 }
 
+func (f *fakeMatches) NewRoomID(context.Context) string { return peers.NewID("r") }
+
 func (f *fakeMatches) Record(match string) (r directory.Record, ok bool) {
 	f.with(func() {
 		if m := f.byID[match]; m != nil {

@@ -56,6 +56,7 @@ func (c *Controller) handleOpen(_ context.Context, _ string, in openRequest) (li
 			continue
 		}
 		x := lobby.OpenMatch{Match: i.ID, Game: i.Game, Seats: i.Seats, Taken: i.Claimed(), Fading: fading(i)}
+		x.Settings = m.Labels[host.SettingsLabel]
 		x.Locked = i.Locked || m.Superseded() || !c.scheduler.Refills(i.ID)
 		pending, used := m.Reservations(i)
 		for player, left := range in.Pending[i.ID] {

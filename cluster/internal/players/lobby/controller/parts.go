@@ -20,6 +20,7 @@ type Router interface {
 	Find(ctx context.Context, match string) (routing.Location, error)
 	Search(ctx context.Context, match string) (routing.Location, error)
 	Named(ctx context.Context, prefix string, thorough bool) (directory.Record, error)
+	NewRoomID(ctx context.Context) string
 	HasResult(ctx context.Context, node, match string) (bool, error)
 }
 

@@ -63,11 +63,19 @@ type SeatRequest struct {
 
 	Existing bool `json:"existing,omitempty"` // no match may be created
 
-	Visitor *host.Visitor `json:"visitor,omitempty"` // if the game has a door
+	Visitor *host.Visitor `json:"visitor,omitempty"` // if the game has a door or options
+
+	// Settings are those of a match that has to be created, and SettingsKey their key; see loop.ChooseSettings.
+	Settings    []byte `json:"settings,omitempty"`
+	SettingsKey string `json:"settings_key,omitempty"`
 
 	Regions []string `json:"regions,omitempty"` // in the order to try; default: by their distance from the caller
 
 	Turn *lobby.Access `json:"turn,omitempty"` // if it is the player's turn in line
+}
+
+func (in *SeatRequest) pool(region string) lobby.Pool {
+	return lobby.Pool{Game: in.Game, Region: region, Settings: in.SettingsKey}
 }
 
 // SeatNeed returns what a player of quickplay waits in line for.
@@ -131,7 +139,7 @@ func (t *term) mayFill(region string, in SeatRequest) (avoid []string, may bool)
 	q := &t.quickplay
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.seats.HeldIn(t.now().UnixNano(), in.Game, in.Player, region) != "" {
+	if q.seats.HeldIn(t.now().UnixNano(), in.Player, in.pool(region)) != "" {
 		return nil, true
 	}
 	if drain {
@@ -172,7 +180,7 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 		}
 	}()
 	for ctx.Err() == nil && t.ctx.Err() == nil {
-		r, made, err := t.pick(region, in, avoid)
+		r, made, err := t.pick(ctx, region, in, avoid)
 		if err != nil {
 			return "", cmp.Or(refusal, apiError(err))
 		}
@@ -226,16 +234,20 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 }
 
 // pick reserves a seat in this term's books. made is not nil while the match is being created.
-func (t *term) pick(region string, in SeatRequest, avoid []string) (r lobby.Reservation, made *creation, err error) {
+func (t *term) pick(ctx context.Context, region string, in SeatRequest, avoid []string) (
+	r lobby.Reservation, made *creation, err error) {
 	q, fresh := &t.quickplay, peers.NewID("m")
+	if in.SettingsKey != "" && !in.Existing {
+		fresh = t.c.router.NewRoomID(ctx)
+	}
 	q.mu.Lock()
 	r = lobby.Reservation{Game: in.Game, Player: in.Player, Match: fresh, At: t.now().UnixNano()}
 	if in.Existing {
 		r.Match = ""
 	}
 	if slices.Contains(in.Turn.Fill, region) {
-		r, err = q.seats.Reserve(r, region, in.Seats, avoid)
-	} else if r.Match = q.seats.HeldIn(r.At, in.Game, in.Player, region); r.Match == "" { // no other passes the line
+		r, err = q.seats.Reserve(r, in.pool(region), in.Seats, avoid)
+	} else if r.Match = q.seats.HeldIn(r.At, in.Player, in.pool(region)); r.Match == "" { // no other passes the line
 		err = lobby.ErrNoSeat
 	}
 	if err == nil && r.Match == fresh {
@@ -244,15 +256,19 @@ func (t *term) pick(region string, in SeatRequest, avoid []string) (r lobby.Rese
 	made = q.creating[r.Match]
 	q.mu.Unlock()
 	if err == nil && r.Match == fresh {
-		t.c.peers.Go(func() { t.createOpen(in.Game, region, fresh, made) })
+		t.c.peers.Go(func() { t.createOpen(&in, region, fresh, made) })
 	}
 	return r, made, err
 }
 
-func (t *term) createOpen(game, region, match string, made *creation) {
+func (t *term) createOpen(in *SeatRequest, region, match string, made *creation) {
 	ctx, cancel := context.WithTimeout(t.ctx, createTime)
 	defer cancel()
-	spec := vocab.MatchSpec{Game: game, Region: region, Labels: map[string]string{host.OpenLabel: "true"}}
+	spec := vocab.MatchSpec{Game: in.Game, Region: region, Labels: map[string]string{host.OpenLabel: "true"}}
+	if in.SettingsKey != "" {
+		spec.Settings = in.Settings
+		spec.Labels[host.SettingsLabel], spec.Labels[host.RoomLabel] = in.SettingsKey, "private"
+	}
 	_, made.err = t.c.failover.Create(ctx, failover.Order{Match: match, Spec: spec})
 	if made.err != nil && t.ctx.Err() != nil {
 		made.err = errNotLeader

@@ -39,6 +39,9 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 	if bots := def.Bots; bots != nil {
 		def.Bots = func(m game.Match) int { return bots(sandbox.Own(m)) }
 	}
+	if list := def.Listing; list != nil {
+		def.Listing = func(m game.Match) []byte { return list(sandbox.Own(m)) }
+	}
 	if choose := def.Viewpoint; choose != nil {
 		def.Viewpoint = func(m game.Match, p game.Player, granted game.Viewpoint) game.Viewpoint {
 			g, ok := m.(*guarded)

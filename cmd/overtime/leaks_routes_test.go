@@ -47,6 +47,7 @@ var routeProbes = []routeProbe{
 	{route: "GET /v1/route", path: "/v1/route?match={match}"},
 	{route: "GET /v1/rooms", path: "/v1/rooms?limit=1"},
 	{route: "GET /v1/rooms"},
+	{route: "GET /v1/rooms", path: "/v1/rooms?settings=%7B%22none%22:%22%22%7D"},
 	{route: "GET /v1/boards/{board}", path: "/v1/boards/vault?around=me"},
 	{route: "GET /v1/me"},
 	{route: "GET /v1/me/matches"},

@@ -51,6 +51,8 @@ func mayGet(viewer string, m marker) bool {
 		return m.tag == "all" && (beside || viewer == "ann")
 	case "settings":
 		return m.tag == "all" && (beside || m.owner == "stan")
+	case "listing":
+		return m.tag == "all"
 	case "toteam":
 		return byTag && teammate && m.tag != "own"
 	case "toown", "reply", "refusal":
@@ -77,7 +79,7 @@ func mustGet(viewer string) map[string][]marker {
 	}
 	const ongoing = "state number save chest toall toteam toown"
 	inRoom := slices.Concat(allowed(ongoing, "ann", "amy", "bob"), allowed("round", "amy"))
-	must := map[string][]marker{"GET /v1/rooms": allowed("settings", "stan")}
+	must := map[string][]marker{"GET /v1/rooms": allowed("settings listing", "stan")}
 	switch viewer {
 	case "stan":
 		must[frames] = slices.Concat(allowed(ongoing, "stan"), allowed("state number save chest", "ann"))
@@ -171,6 +173,14 @@ func searchForLeaks(t *testing.T, store, exe string, args ...string) {
 			t.Errorf("the server never has %s", text)
 		}
 	}
+	if text := string(hidden); !strings.Contains(text, "ZQOPTIONS-NONE-BOBQZ") || strings.Contains(text, "zqoptions") {
+		t.Error("options must reach the game, and neither the log nor the admin API")
+	}
+}
+
+// brings returns the body of a request with some members, and with options. The game keeps those in capitals.
+func (v *viewer) brings(members string) string {
+	return fmt.Sprintf(`{%s,"options":{"word":"zqoptions-none-%sqz"}}`, members, v.name)
 }
 
 // play goes through a failover, a round's end, a transfer and the match's end. It returns what only the server knows.
@@ -178,14 +188,14 @@ func (s *leakSearch) play() (hidden []byte) {
 	ann, amy := s.guest("ann"), s.guest("amy")
 	bob, stan := s.guest("bob"), s.guest("stan")
 	sue, fan := s.guest("sue"), s.guest("fan")
-	room := s.place(ann, "POST /v1/rooms", `{"game":"vault","settings":{"host":"ann"}}`)
+	room := s.place(ann, "POST /v1/rooms", ann.brings(`"game":"vault","settings":{"host":"ann"}`))
 	s.code, s.matches = room.Code, []string{room.Match}
-	byCode := fmt.Sprintf(`{"code":%q}`, s.code)
+	byCode := fmt.Sprintf(`"code":%q`, s.code)
 	ann.connect(room)
-	amy.connect(s.place(amy, "POST /v1/join", byCode))
-	bob.connect(s.place(bob, "POST /v1/join", byCode))
-	sue.connect(s.place(sue, "POST /v1/watch", byCode))
-	hall := s.place(stan, "POST /v1/enter", `{"game":"hall","match_name":"hall"}`)
+	amy.connect(s.place(amy, "POST /v1/join", amy.brings(byCode)))
+	bob.connect(s.place(bob, "POST /v1/join", bob.brings(byCode)))
+	sue.connect(s.place(sue, "POST /v1/watch", sue.brings(byCode)))
+	hall := s.place(stan, "POST /v1/enter", stan.brings(`"game":"hall","match_name":"hall"`))
 	stan.connect(hall)
 	s.matches = append(s.matches, hall.Match)
 	within(s.T, "a link for the public", func() bool {
@@ -220,6 +230,10 @@ func (s *leakSearch) play() (hidden []byte) {
 		s.callRoutes(v, false)
 	}
 	hidden = s.audit(room.Match)
+	for _, path := range []string{"/v1/matches", "/v1/matches/" + room.Match, "/v1/problems"} {
+		_, shown := get(s.T, "http://"+s.alive().admin+path)
+		hidden = append(hidden, shown...)
+	}
 	for _, path := range []string{"/private/online", "/private/presence?id=" + ann.id} {
 		within(s.T, path+" has the room", func() bool {
 			_, list := get(s.T, "http://"+s.alive().player+path)
@@ -256,7 +270,8 @@ func (s *leakSearch) play() (hidden []byte) {
 // openPublicRoom has a further guest open one in stan's name, whose own save is in use.
 func (s *leakSearch) openPublicRoom() {
 	host := s.newViewer("stan")
-	host.connect(s.place(host, "POST /v1/rooms", `{"game":"vault","public":true,"settings":{"host":"stan"}}`))
+	body := host.brings(`"game":"vault","public":true,"settings":{"host":"stan"}`)
+	host.connect(s.place(host, "POST /v1/rooms", body))
 }
 
 // audit asks a match for its hidden markers, as a spectator who is no viewer.

@@ -80,6 +80,9 @@ type Options struct {
 	All  string `show:"all"`
 }
 
+// Brought are the options of a player or a spectator.
+type Brought struct{ Word string }
+
 // Alarm is a timer.
 type Alarm struct{ Secrets Secrets }
 
@@ -95,7 +98,8 @@ func (m *Match) player(number uint32) *Player {
 	return nil
 }
 
-func (m *Match) join(t *structs.Tick, p game.Player) {
+func (m *Match) join(t *structs.Tick, p game.Player, b Brought) {
+	m.Kept = append(m.Kept, Secrets{None: strings.ToUpper(b.Word)})
 	t.SetTeam(p.Number, uint32(p.Name[0]))
 	n := 73000000 + int32(slices.Index(seats, p.Name))
 	m.Players = append(m.Players,
@@ -159,7 +163,8 @@ func rules() structs.Rules[Match] {
 			m.Kept = append(m.Kept, Secrets{None: o.None})
 			return nil
 		}),
-		Join: (*Match).join,
+		Options: structs.Options(Brought{}, func(*Match, game.Visitor, Brought) error { return nil }, (*Match).join),
+		Listing: func(*Match) any { return Note{Secrets: secrets("listing", "stan")} },
 		Leave: func(m *Match, _ *structs.Tick, player uint32) {
 			m.Players = slices.DeleteFunc(m.Players, func(p *Player) bool { return p.Number == player })
 		},

@@ -1,7 +1,7 @@
 // The twin of game.go, which has the comments.
 import {
-  all, arrival, bool, command, input, int32, int8, list, nothing, type Of, own, playerSave, refuse, request, room,
-  type Rules, rules, settings, string, struct, team, type Tick, timer, transfer, uint32,
+  all, arrival, bool, command, type Commands, input, int32, int8, list, nothing, type Of, options, own, playerSave, refuse,
+  request, room, type Rules, rules, settings, string, struct, team, type Tick, timer, transfer, uint32,
 } from 'overtime/game';
 
 const password = 'zqcommand-none-gameqz';
@@ -36,6 +36,7 @@ type Match = Of<typeof Match>;
 
 const Note = struct('Note', { number: uint32.show('player'), secrets: Secrets.show('all') });
 const Options = struct('Options', { none: string, all: string.show('all') });
+const Brought = struct('Brought', { word: string });
 const Alarm = struct('Alarm', { secrets: Secrets });
 const Journey = transfer('journey', Secrets);
 
@@ -60,9 +61,13 @@ const open = command(string, (_m: Match, _t, _player, word) => (word === passwor
 
 const def = { version: 1, hz: 10, seats: 6, pause: 1, saves: true, saveName: 'hoard', watchable: true, replays: true };
 
-const common: Omit<Rules<Match>, 'def'> = {
+const common: Omit<Rules<Match, Commands<Match>, object, Of<typeof Brought>>, 'def'> = {
   settings: settings(Options, {}, (m: Match, { none }) => void m.kept.push(Secrets({ none }))),
-  join(m, t, p) {
+  options: options(Brought),
+  door() {},
+  listing: () => ({ all: mark('listing', 'all', 'stan') }),
+  join(m, t, p, { word }) {
+    m.kept.push(Secrets({ none: word.toUpperCase() }));
     t.setTeam(p.number, p.name.charCodeAt(0));
     const n = 73000000 + seats.indexOf(p.name);
     const numbers = { none: n, own: n + 100, team: n + 200, all: n + 300 };

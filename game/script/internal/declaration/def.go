@@ -22,12 +22,12 @@ var (
 	Mirrored = strings.Fields(`Name Version Loads MinRollback MinClient Hz Every Seats MostSeats Rounds Pause
 		Intermission SeatHold Unattended Watchable TeamViews SecretTeams Overview SightView Replays OpenReplays
 		OpenRounds Exact Near Renames Clock Lineup StableIDs Saves SaveName LargeSaves Rewind Worlds WorldLine
-		LargePayloads`)
+		LargePayloads QuickplaySettings`)
 
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections
 		ExtraAxes Services TypeScript ClientTypes Unstarted Blank TypeInfo Err Named Viewpoint Grants Arrivals
-		SmallSaves MergedSaves Language Topics`)
+		SmallSaves MergedSaves Language Topics CompleteSettings Options Listing`)
 
 	// LeftToGo are refused by name.
 	LeftToGo = strings.Fields(`Pinned Static`)

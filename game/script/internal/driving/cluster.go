@@ -67,9 +67,9 @@ func (c *cluster) perform(q *request) (any, error) {
 			return nil, refusal{err}
 		}
 		return c.seat(sim, 0), nil
-	case "enter":
+	case "enter", "quickplay":
 		p := game.Player{ID: q.ID, Name: cmp.Or(q.Name, q.ID), Team: q.Team, Spectator: q.Spectator, Claims: q.Claims}
-		sim, number, err := c.Enter(q.To, p)
+		sim, number, err := c.enter(q, p)
 		if err != nil {
 			return nil, refusal{err}
 		}
@@ -106,6 +106,13 @@ func (c *cluster) perform(q *request) (any, error) {
 		return nil, fmt.Errorf("there is no operation %q", q.Op)
 	}
 	return nil, nil
+}
+
+func (c *cluster) enter(q *request, p game.Player) (*gametest.Sim, uint32, error) {
+	if q.Op == "quickplay" {
+		return c.Quickplay(q.To.Game, string(q.Settings), p, string(q.Options))
+	}
+	return c.EnterWith(q.To, p, string(q.Options))
 }
 
 // seat returns nil for no match.

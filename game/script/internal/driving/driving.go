@@ -43,6 +43,7 @@ type request struct {
 	Team      uint32
 	Spectator bool
 	Claims    string
+	Options   json.RawMessage
 	Skill     int
 	Call      int
 	Failure   string // of a call, in place of Value; or of all transfers

@@ -2,6 +2,7 @@ package driving
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -83,6 +84,12 @@ func (m *match) do(q *request) (any, error) {
 			list = append(list, object{"player": s.Player, "team": s.Team, "points": s.Points})
 		}
 		return list, nil
+	case "listing":
+		listing, err := sim.Listing()
+		if listing == nil {
+			return nil, err
+		}
+		return json.RawMessage(listing), nil
 	case "saved": // also of a player who has left
 		return string(sim.Saves[q.Player]), nil
 	}
@@ -136,10 +143,10 @@ func (m *match) join(q *request) (any, error) {
 		Name: cmp.Or(q.Name, fmt.Sprint("player ", m.joins)), ID: cmp.Or(q.ID, fmt.Sprint("player-", m.joins)),
 		Team: q.Team, Spectator: q.Spectator, Claims: q.Claims,
 	}
-	if err := m.sim.Knock(game.Visitor{Player: p}); err != nil {
+	number, err := m.sim.JoinWith(p, string(q.Options))
+	if err != nil {
 		return nil, refusal{err}
 	}
-	number := m.sim.Join(p)
 	if q.Value != nil {
 		m.sim.Saves[number] = q.Value
 	}

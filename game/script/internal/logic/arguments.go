@@ -76,6 +76,7 @@ func writeSubject(w *copying.Writer, subject any) {
 		w.Bool(s.To.Existing)
 		writeNumbers(w, s.Players)
 		writeOutcome(w, s.Err, s.Reason())
+		w.Bool(s.Full())
 	case game.Migration:
 		for _, n := range [...]uint32{s.From, s.To, uint32(s.Hz)} {
 			w.Uint32(n)

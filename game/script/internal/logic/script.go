@@ -39,6 +39,7 @@ type script struct {
 // facts are the results of the handlers that only read the state, for as long as that stays as it is. Each may be nil.
 type facts struct {
 	scores         *[]game.Score
+	listing        *[]byte
 	bots, deadline *uint32
 	sights         *sights
 	topics         *[]game.TopicKey
@@ -127,7 +128,14 @@ func (s *script) Run(handler int, c dynamic.Call) (result any, refusal error) {
 		}
 	case dynamic.Door:
 		visitor := []string{c.Subject.(game.Visitor).ID}
-		return nil, s.look(handler, visitor, func(w *copying.Writer) { writeSubject(w, c.Subject) }, nil)
+		return nil, s.look(handler, visitor, func(w *copying.Writer) {
+			writeSubject(w, c.Subject)
+			if c.Argument != nil {
+				h.Argument.Write(w, c.Argument)
+			}
+		}, nil)
+	case dynamic.Listing:
+		return s.listing(handler), nil
 	}
 	if !s.stepping {
 		defer s.discard()
@@ -291,6 +299,13 @@ func (s *script) query(handler int) any {
 		_ = s.look(handler, s.party, nil, func(r *copying.Reader) { s.known.scores = readScores(r) }) // likewise
 	}
 	return s.known.scores
+}
+
+func (s *script) listing(handler int) *[]byte {
+	if s.known.listing == nil { // it cannot refuse
+		_ = s.look(handler, s.party, nil, func(r *copying.Reader) { s.known.listing = new([]byte(r.String())) })
+	}
+	return s.known.listing
 }
 
 // sights says for all elements with a Sees handler which players see them.

@@ -74,7 +74,7 @@ export async function load(wrapped: Wrapped, name: string): Promise<Game<unknown
   for (const needed of [def, step, input]) need(needed);
   need(input?.run);
   const rules: Rules<unknown> = {
-    def: { ...def, worlds: undefined, worldLine: undefined }, // they need `named`
+    def: { ...def, worlds: undefined, worldLine: undefined, quickplaySettings: undefined }, // they need other rules
     settings: settings && { ...settings, run: publicPart(settings.run!) },
     start: start && publicPart(start),
     input,

@@ -10,8 +10,8 @@ import { isCallOf, isName, keyOf, stringOf, walk } from './syntax.ts';
 
 /** The functions of overtime/game that make handlers for the server alone. */
 const serverHandlers = new Set(
-  `command request awaiting room timer sees migration playerSave answer outcome arrival receive grantOutcome handle
-  published`.split(/\s+/),
+  `command request awaiting room options timer sees migration playerSave answer outcome arrival receive grantOutcome
+  handle published`.split(/\s+/),
 );
 
 /** Returns the code with spaces in place of some ranges, so that all else keeps its position. */

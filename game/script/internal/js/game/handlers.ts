@@ -122,6 +122,22 @@ export function settings<S, C>(
   return handler('settings', run, { argument: type, defaults: type.shape.make(defaults) });
 }
 
+/** The declaration of players' options of the type `O`. */
+export interface OptionsHandler<O = object> extends Handler<unknown, 'options'> {
+  /** For the compiler. */
+  readonly types?: { options: O };
+}
+
+/**
+ * Declares the struct of what a player may send with their request for a seat, such as a skin or a password, for
+ * `options`. It has up to 256 bytes as JSON. `door`, `join` and `joined` get it, and no other player does. What the
+ * player leaves out has its default, as has everything for a bot or a transfer.
+ */
+export function options<O>(type: Type<O>, defaults: Partial<NoInfer<O>> = {}): OptionsHandler<O> {
+  shapeOf(type, 'the type for options');
+  return handler('options', undefined, { argument: type, defaults: type.shape.make(defaults) });
+}
+
 /** A request for a room, which has only the fields that the player has given. */
 export type RoomRequest<Q> = Q extends unknown[] | Map<unknown, unknown> ? Q : { [K in keyof Q]?: RoomRequest<Q[K]> };
 

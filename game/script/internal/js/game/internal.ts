@@ -12,7 +12,7 @@ export function handler<S, Role extends string>(
   details: HandlerDetails,
 ): Handler<S, Role> {
   if ('argument' in details) shapeOf(details.argument, `the type for ${role}`);
-  if (typeof (run ?? details.alone) !== 'function' && role !== 'playerSave') {
+  if (typeof (run ?? details.alone) !== 'function' && role !== 'playerSave' && role !== 'options') {
     throw new TypeError(`${role} needs a function as its handler`);
   }
   return { role, run, details, site: new Error() };

@@ -1,5 +1,5 @@
 import type { Grant } from './grants.ts';
-import type { Command, Handler, InputHandler, Refusal, Service } from './handlers.ts';
+import type { Command, Handler, InputHandler, OptionsHandler, Refusal, Service } from './handlers.ts';
 import { within } from './scope.ts';
 import type { Bot, Player, Rand, Tick } from './tick.ts';
 import type { Topic, TopicKey } from './topics.ts';
@@ -36,6 +36,8 @@ export interface Def {
   seatHold?: number;
   /** Lets a match start and continue without players. */
   unattended?: boolean;
+  /** Lets players ask quickplay for a match with certain settings. It needs `room`, which checks them. */
+  quickplaySettings?: boolean;
   /** Lets anybody watch who knows a match's id or room code. */
   watchable?: boolean;
   /** Gives a spectator who has a team that team's viewpoint. */
@@ -144,13 +146,20 @@ export type Commands<S> = Record<string, Command<S>>;
  * transfers, grants, publications and timers, then `input` for each player, and then `step`. All of them must be
  * deterministic, and none may be `async`.
  */
-export interface Rules<S, C = Commands<S>, I = object> {
+export interface Rules<S, C = Commands<S>, I = object, O = object> {
   /** The game's name, version and other properties. */
   def: Def;
   /** Applies the settings of a match before `start`; see `settings`. */
   settings?: Handler<S, 'settings'>;
-  /** Turns a player's request for a room into settings; see `room`. */
+  /** Turns a player's request for a room or for quickplay into settings; see `room`. */
   room?: Handler<S, 'room'>;
+  /** Declares what players may bring with their request for a seat; see `options`. */
+  options?: OptionsHandler<O>;
+  /**
+   * Returns what the list of public rooms shows to anybody, such as the map and the phase, in up to 256 bytes of JSON.
+   * It runs at least once a second while somebody plays in such a room. Its changes to the state are discarded.
+   */
+  listing?(state: S): object;
   /**
    * Lets players and transfers enter matches by name. It checks a name, which any player may have typed, and returns a
    * refusal, nothing, or the settings of that match that differ from the defaults. It depends on the name alone.
@@ -161,11 +170,11 @@ export interface Rules<S, C = Commands<S>, I = object> {
   /** Brings a saved state up to date. It must not change one that is. */
   loaded?(state: S): void;
   /** Decides who gets a seat or may watch. Its changes to the state are discarded. */
-  door?(state: S, visitor: Visitor): Refusal | void;
+  door?(state: S, visitor: Visitor, options: NoInfer<O>): Refusal | void;
   /** Runs when a player takes a seat, and for everybody at the start of a round. */
-  join?(state: S, t: Tick, player: Player): void;
+  join?(state: S, t: Tick, player: Player, options: NoInfer<O>): void;
   /** Runs after `join`, once the player's save has been loaded. */
-  joined?(state: S, t: Tick, player: Player): void;
+  joined?(state: S, t: Tick, player: Player, options: NoInfer<O>): void;
   /** Runs when a player has changed their name, with `def.renames`. Update the state's copies of the name here. */
   renamed?(state: S, t: Tick, player: Player): void;
   /** Runs when a player leaves, but not while their seat is held. */
@@ -231,9 +240,9 @@ export interface Game<S, C = Commands<S>, I = object> {
 }
 
 /** Declares a game. Each match has one value of the type `state`. */
-export function rules<S, C = Commands<S>, I = object>(
+export function rules<S, C = Commands<S>, I = object, O extends object = object>(
   state: Type<S>,
-  declared: Rules<NoInfer<S>, C, I>,
+  declared: Rules<NoInfer<S>, C, I, O>,
 ): Game<S, C, I> {
   if (shapeOf(state, 'the state').kind !== 'struct') throw new TypeError('the state must be a struct');
   return { state, rules: declared, site: new Error(), within };

@@ -43,14 +43,18 @@ export function transfer<T>(name: string, type: Type<T>): Transfer<T> {
 /**
  * How a transfer has ended. If it is `ok`, the receiver has the data, and `leave` has run for the players. Otherwise
  * they are still here, and `error` says why in words for them. After `refused`, put the data back into the state. After
- * `unknown`, do not: the receiver was lost, and may have had it.
+ * `unknown`, do not: the receiver was lost, and may have had it. `full` says that it has no seats for them, or that
+ * its door has returned `worldFull`, so that another match may take them.
  */
 export type TransferResult = {
   /** The destination, as it was passed to `send`, without its settings. */
   readonly to: Required<Omit<Destination, 'settings'>>;
   /** The numbers that the players have, or had, in this match. */
   readonly players: number[];
-} & ({ readonly ok: true } | { readonly ok: false; readonly error: string; readonly kind: 'refused' | 'unknown' });
+} & (
+  | { readonly ok: true }
+  | { readonly ok: false; readonly error: string; readonly kind: 'refused' | 'unknown'; readonly full: boolean }
+);
 
 /** Declares the handler for the outcomes of the transfers that the game sends, for `handlers`. Each has one. */
 export function outcome<S, T>(

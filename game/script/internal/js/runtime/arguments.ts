@@ -75,8 +75,9 @@ export function readTransferResult(from: Reader): TransferResult {
   const to = { game: from.string(), name: from.string(), existing: from.bool() };
   const sent = { to, players: readNumbers(from) };
   const ended = readOutcome(from, () => undefined);
+  const full = from.bool();
   if (ended.ok) return { ...sent, ok: true };
-  return { ...sent, ok: false, error: ended.error, kind: ended.kind === 'refused' ? 'refused' : 'unknown' };
+  return { ...sent, ok: false, full, error: ended.error, kind: ended.kind === 'refused' ? 'refused' : 'unknown' };
 }
 
 export function readViewpoint(from: Reader): Viewpoint {

@@ -60,7 +60,7 @@ const refusing = new Set(['command', 'handle', 'answer', 'start', 'settings', 'd
 const undone = new Set(['command', 'handle', 'receive']);
 
 /** The roles whose handlers cannot change the state, and so cannot lose a write. */
-const reading = new Set(['scores', 'bots', 'nextDeadline', 'door', 'topics']);
+const reading = new Set(['scores', 'bots', 'nextDeadline', 'door', 'topics', 'listing']);
 
 const noSession: Session = {};
 
@@ -371,6 +371,8 @@ export class Runtime implements Link {
         throw new TypeError('named must return refuse(...), settings or nothing'); // false must not accept a name
       }
       this.effect(Item.Result, (to) => to.string(program.settingsText(result)));
+    } else if (h.role === 'listing') {
+      this.effect(Item.Result, (to) => to.string(stringify(result)));
     } else if (h.role === 'scores') {
       this.effect(Item.Result, (to) => writeScores(program.hooks, to, result as Score[]));
     } else if (h.role === 'topics') {
@@ -416,6 +418,7 @@ export class Runtime implements Link {
         return [state, tick, from.string(), argument(), readOutcome(from, () => undefined)];
       case 'join':
       case 'joined':
+        return [state, tick, readPlayer(from), h.argument ? argument() : {}];
       case 'renamed':
         return [state, tick, readPlayer(from)];
       case 'leave':
@@ -429,7 +432,7 @@ export class Runtime implements Link {
         return [state, { ...setup, name: from.string() }];
       }
       case 'door':
-        return [state, readVisitor(from)];
+        return [state, readVisitor(from), h.argument ? argument() : {}];
       case 'postpone':
         return [state, number];
       case 'room':

@@ -84,6 +84,8 @@ export interface Visit {
     spectator: boolean;
     claims: string;
   };
+  /** The player's options, checked against the game's type and with its defaults. They may have a password. */
+  readonly options: Readonly<Record<string, unknown>>;
   /** True if the player has signed in. */
   readonly account: boolean;
   /** Empty for `signin`. */

@@ -6,7 +6,7 @@ import type { Destination } from '../game/transfers.ts';
 import type { AnyType } from '../game/types.ts';
 import { checkKey } from '../runtime/topics.ts';
 import { Child } from './child.ts';
-import { asSent, parseSave, programOf, saveOf, settingsOf } from './games.ts';
+import { asSent, parseSave, programOf, saveOf, sentOptions, settingsOf } from './games.ts';
 import { type Fakes, type Joiner, type News, Sim } from './sim.ts';
 import { revive } from './values.ts';
 
@@ -115,11 +115,27 @@ export class Cluster {
    */
   enter<S, C, I>(
     game: Game<S, C, I>,
-    { save, ...player }: Joiner & { id: string },
+    { save, options, ...player }: Joiner & { id: string },
     to: Omit<Destination, 'game'> = {},
   ): Seat<Sim<S, C, I>> {
     if (save) this.setSaved(game, player.id, save);
-    return this.seat(this.ask('enter', { ...player, ...destination(game, to) }))!;
+    const brought = sentOptions(game as Game<unknown>, options);
+    return this.seat(this.ask('enter', { ...player, options: brought, ...destination(game, to) }))!;
+  }
+
+  /**
+   * Is `enter` for the fullest match that `quickplay` has made for the same settings, or else a new one. `room` checks
+   * the settings that the player asks for, which needs `def.quickplaySettings`.
+   */
+  quickplay<S, C, I>(
+    game: Game<S, C, I>,
+    { save, options, ...player }: Joiner & { id: string },
+    wish?: object,
+  ): Seat<Sim<S, C, I>> {
+    if (save) this.setSaved(game, player.id, save);
+    const brought = sentOptions(game as Game<unknown>, options);
+    const settings = asSent(game.rules.room?.details.argument, wish);
+    return this.seat(this.ask('quickplay', { ...player, options: brought, ...destination(game, {}), settings }))!;
   }
 
   /** Returns the newest match in which the player with an id has a seat, or `undefined`. */

@@ -32,3 +32,7 @@ export const saveOf = (game: Game<unknown>): AnyType | undefined =>
 export function parseSave(game: Game<unknown>, text: string | undefined): unknown {
   return text ? parse(saveOf(game), text) : undefined;
 }
+
+/** Returns a player's options as a client sends them. @internal */
+export const sentOptions = ({ rules }: Game<unknown>, options: object | undefined): unknown =>
+  asSent(rules.options?.details.argument, options);

@@ -11,7 +11,7 @@ import { Copies } from '../runtime/copies.ts';
 import { textOfThrown } from '../runtime/thrown.ts';
 import { checkKey } from '../runtime/topics.ts';
 import { Child, Refused } from './child.ts';
-import { asSent, parse, parseSave, programOf, saveOf, settingsOf } from './games.ts';
+import { asSent, parse, parseSave, programOf, saveOf, sentOptions, settingsOf } from './games.ts';
 import { revive, reviveState } from './values.ts';
 
 /** How a match begins. */
@@ -32,6 +32,8 @@ export interface SimOptions {
 export interface Joiner extends Partial<Pick<Player, 'name' | 'id' | 'team' | 'spectator' | 'claims'>> {
   /** What earlier matches have stored for them; see `playerSave`. */
   save?: object;
+  /** What they bring; see `options`. */
+  options?: object;
 }
 
 /** A value of the type `T` as a client sends it: the fields that are left out are zero. */
@@ -211,6 +213,11 @@ export class Sim<S, C = Commands<S>, I = object> {
     return this.ask('scores') as Required<Score>[];
   }
 
+  /** What the list of public rooms would show, or `undefined` without `listing`. It throws if that is too long. */
+  get listing(): Record<string, unknown> | undefined {
+    return this.ask('listing') as Record<string, unknown> | undefined;
+  }
+
   /** The calls to services that have not been answered, oldest first. */
   get calls(): { service: string; request: unknown }[] {
     return (this.news.calls ?? []).map(({ service, data }) => ({
@@ -241,9 +248,10 @@ export class Sim<S, C = Commands<S>, I = object> {
     this.ask('expect', { entries });
   }
 
-  /** Adds a player, and returns their number. It throws {@link Refused} if the door does not let them in. */
-  join({ save, ...player }: Joiner = {}): number {
-    return this.ask('join', { ...player, value: asSent(saveOf(this.game), save) }) as number;
+  /** Adds a player, and returns their number. It throws {@link Refused} if their options or the door say no. */
+  join({ save, options, ...player }: Joiner = {}): number {
+    const value = asSent(saveOf(this.game), save);
+    return this.ask('join', { ...player, options: sentOptions(this.game, options), value }) as number;
   }
 
   /** Adds a player whom the handler `bot` controls, and returns their number. `skill` is from 0 to 100. */

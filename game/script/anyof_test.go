@@ -57,7 +57,7 @@ func zoneOf(t *testing.T, words ...string) game.Def {
 
 // containers returns the types that can hold the entities. The quick tests have only the first.
 func containers() []string {
-	all := []string{"o.map(uint32, Any)", "o.list(Any)", "o.collection(uint32, Any)"}
+	all := []string{"o.map(uint32, Any)", "o.orderedMap(uint32, Any)", "o.list(Any)", "o.collection(uint32, Any)"}
 	if testing.Short() {
 		return all[:1]
 	}
@@ -98,7 +98,7 @@ func column(t *testing.T, sim *gametest.Sim, view *gametest.View, kind, field st
 
 func TestSavesAreFoundAmongEntities(t *testing.T) {
 	t.Parallel()
-	for _, container := range []string{"o.map(uint32, Any)", "o.list(Any)"} {
+	for _, container := range []string{"o.map(uint32, Any)", "o.orderedMap(uint32, Any)", "o.list(Any)"} {
 		def := zoneOf(t, "CONTAINER", container)
 		sim := newSim(t, def, 0)
 		sim.Saves = map[uint32][]byte{1: []byte(`{"gold":7}`), 2: []byte(`{"gold":20}`)}

@@ -170,6 +170,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			}
 			tags, _ := members(inner, "")
 			tags = slices.DeleteFunc(tags, func(m member) bool { return m.show.has(wordID | wordPlayer) }) // for loading too
+			tags = slices.DeleteFunc(tags, func(m member) bool { return m.tag.Get(dynamic.EntryTag) != "" })
 			if dynamic.IsUnion(inner.typ) {
 				// The author has not written the tag of its kind.
 				tags = slices.DeleteFunc(tags, func(m member) bool { return m.name == dynamic.KindField })

@@ -209,6 +209,10 @@ func (s *schema) bindFields(n *node, path string) error {
 			s.missing = append(s.missing, &n.fields[i])
 		}
 	}
+	if dynamic.IsEntry(n.typ) && byName[n.fields[0].savedName()] != nil {
+		return mistake(path, "it was saved without a key and is now in an orderedMap; rename the field to drop the old "+
+			"value, or keep it and convert it into a new field")
+	}
 	return s.bindMoves(path)
 }
 

@@ -25,6 +25,9 @@ type typeInfo struct {
 	Saved map[string]string `json:"saved,omitempty"`
 	// Variants has the kind of each variant of a union, by the name of its table. A web client flattens those.
 	Variants map[string]string `json:"variants,omitempty"`
+	// Entries has the tables that are ordered maps, and for each whether its entries wrap their values. A web client
+	// makes maps of those.
+	Entries map[string]bool `json:"entries,omitempty"`
 	// The following say where unions and the values that are tagged bigint are; see bigints.
 	Replies  map[string]any `json:"replies,omitempty"`
 	Messages map[string]any `json:"messages,omitempty"`
@@ -39,6 +42,12 @@ func (p *program) typeInfo() string {
 	info.addRestricted(p.layout.root)
 	info.Variants = map[string]string{}
 	info.addVariants(p.layout.root.shown)
+	info.Entries = map[string]bool{}
+	p.layout.root.walk(func(t *table) {
+		if dynamic.IsEntry(t.elem.typ) {
+			info.Entries[t.name] = dynamic.WrapsValue(t.elem.typ)
+		}
+	})
 	info.Types, info.Saved = p.listTypes()
 	info.Prediction = p.predictionInfo()
 	maps.DeleteFunc(info.Types, func(path, name string) bool {

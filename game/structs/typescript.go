@@ -22,7 +22,7 @@ func (p *program) typeScript() []byte { return p.TypeScript(nil) }
 func (p *program) TypeScript(unions map[string][]string) []byte {
 	r := &p.rules
 	ts := &tsModule{wire: p.wire, unions: unions, bodies: map[string]string{}}
-	for _, reserved := range []string{"Game", "State", "Commands", "Messages", "Record", "Readonly", "Partial"} {
+	for reserved := range strings.FieldsSeq("Game State Commands Messages Record Readonly ReadonlyMap Partial") {
 		ts.bodies[reserved] = "reserved"
 	}
 	state := ts.members("state", p.layout.root.shown, nil)
@@ -125,7 +125,7 @@ func (ts *tsModule) declare(goName, body string, write func(name string) string)
 // members declares the fields of a struct of the state. seen is the guard of whoever has the struct at all.
 func (ts *tsModule) members(path string, s *shown, seen *guard) (list []string) {
 	for _, m := range s.members {
-		if isVariant(s.typ, m.name) {
+		if isVariant(s.typ, m.name) || m.name == dynamic.KeyMember && dynamic.IsEntry(s.typ) {
 			continue
 		}
 		optional, inner := m.visibility(seen)
@@ -165,6 +165,8 @@ func (ts *tsModule) stateType(path string, s *shown, seen *guard) string {
 			}
 		}
 		return ts.union(s.typ, ts.members(path, s, seen), own)
+	case t == nil && dynamic.WrapsValue(s.typ):
+		return ts.stateType(path+"."+s.members[1].name, s.members[1], seen)
 	case t == nil && s.kind == reflect.Struct:
 		return ts.named(s.typ, ts.members(path, s, seen))
 	case t == nil && s.kind == reflect.Array:
@@ -176,6 +178,9 @@ func (ts *tsModule) stateType(path string, s *shown, seen *guard) string {
 		path += "[]"
 	}
 	elem := ts.stateType(path, t.shown, s.guard)
+	if dynamic.IsEntry(t.elem.typ) {
+		return "ReadonlyMap<" + ts.stateType(path+"."+dynamic.KeyMember, t.shown.members[0], s.guard) + ", " + elem + ">"
+	}
 	switch s.kind {
 	case reflect.Struct:
 		return elem

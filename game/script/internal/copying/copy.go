@@ -76,6 +76,11 @@ func (t *Type) writeElements(w *Writer, p Pointer) {
 		w.Bytes = append(w.Bytes, memory(first, uintptr(n)*e.size)...)
 	case e.padded:
 		e.pack(w.extend(n*e.least), first)
+	case e.mapKey != nil:
+		for i := range n {
+			e.mapKey.Type.Write(w, unsafe.Add(t.At(first, i), e.mapKey.Offset))
+			e.Write(w, t.At(first, i))
+		}
 	default:
 		for i := range n {
 			e.Write(w, t.At(first, i))
@@ -203,6 +208,11 @@ func (t *Type) readElements(r *Reader, p Pointer) {
 		copy(memory(first, uintptr(n)*e.size), r.take(n*e.least))
 	case e.padded:
 		e.unpack(first, r.take(n*e.least))
+	case e.mapKey != nil:
+		for i := range n {
+			e.mapKey.Type.Read(r, unsafe.Add(t.At(first, i), e.mapKey.Offset))
+			e.Read(r, t.At(first, i))
+		}
 	default:
 		for i := range n {
 			e.Read(r, t.At(first, i))

@@ -4,7 +4,8 @@
 // Numbers and bools have their natural widths. A string, a list and a map begin with their length, and an optional
 // value with a bool. The entries of a map are in the order of their keys. An enum is the index of its value. A struct
 // has its numbers and bools first, and then its other fields. A union is a struct of its common fields, the index of
-// its kind, and the struct of that variant; see also standIn.
+// its kind, and the struct of that variant; see also standIn. A list of entries is copied as a map, but in its own
+// order; see dynamic.EntryTag.
 //
 // A value that has come back is canonical: its lists and maps are not nil, and its enums are not empty. So the saved
 // bytes do not depend on how often it was copied.
@@ -58,6 +59,7 @@ type Type struct {
 	runs   []run   // of a struct's numbers and bools
 	rest   []Field // its other fields
 	union  *union  // nil for any other struct
+	mapKey *Field  // of an entry, whose list copies it
 
 	keys, elems reflect.Type // slices of those of a map
 
@@ -145,7 +147,7 @@ func (t *Type) inlinesMarked() bool {
 func StructOf(name string, fields []Field, marked bool) *Type {
 	t := newStruct(name, fields, marked)
 	t.plan(t.Fields)
-	plain := !marked && len(t.rest) == 0
+	plain := !marked && len(t.rest) == 0 && t.mapKey == nil
 	t.flat = plain && uintptr(t.least) == t.size
 	t.padded = plain && !t.flat && t.least > 0
 	return t
@@ -170,6 +172,8 @@ func (t *Type) plan(fields []Field) {
 	for _, f := range fields {
 		t.least += f.Type.least
 		switch last := len(t.runs) - 1; {
+		case f.Tag.Get(dynamic.EntryTag) == dynamic.EntryKey:
+			t.mapKey = &f
 		case f.Type.Kind != Scalar:
 			t.rest = append(t.rest, f)
 		case last >= 0 && t.runs[last].offset+t.runs[last].size == f.Offset:

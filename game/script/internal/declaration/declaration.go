@@ -234,7 +234,7 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 			member += ",omitempty"
 		}
 		tag := "json:" + strconv.Quote(member)
-		for _, key := range []string{"show", "save", "round", "input"} {
+		for _, key := range []string{"show", "save", "round", "input", dynamic.EntryTag} {
 			value, tagged := f.Tags[key]
 			if key == "save" {
 				value = goName(value)

@@ -14,6 +14,7 @@ export * from './grants.ts';
 export * from './handlers.ts';
 export * from './math.ts';
 export * from './methods.ts';
+export * from './ordered.ts';
 export * from './reference.ts';
 export * from './rules.ts';
 export * from './text.ts';

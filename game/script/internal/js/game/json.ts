@@ -41,18 +41,27 @@ export function fromText(text: string): unknown {
   }
 }
 
-const differsAsSent = ({ kind, kindOf, elem, fields = [] }: Shape): boolean =>
-  kind === 'json' || !!kindOf || (!!elem && differsAsSent(elem)) || fields.some(([, f]) => differsAsSent(f.shape));
+/** Is dynamic.KeyMember. @internal */
+export const keyMember = 'mapKey';
+
+const differsAsSent = ({ kind, kindOf, entry, elem, fields = [] }: Shape): boolean =>
+  kind === 'json' || !!kindOf || !!entry ||
+  (!!elem && differsAsSent(elem)) || fields.some(([, f]) => differsAsSent(f.shape));
 
 /**
- * Returns a value, which may lack fields, as a client sends it: with the text of each `json`, and the kind of each
- * element of an `anyOf`. @internal
+ * Returns a value, which may lack fields, as a client sends it: with the text of each `json`, the kind of each element
+ * of an `anyOf`, and the entries of each `orderedMap`. @internal
  */
 export function withTexts(shape: Shape | undefined, value: unknown, name = 'the value'): unknown {
   if (!shape || value === undefined || !differsAsSent(shape)) return value;
   if (shape.kind === 'json') return toText(value, name);
   if (typeof value !== 'object' || value === null) return value;
   if (shape.kind === 'optional') return withTexts(shape.elem, value, name);
+  if (shape.entry && value instanceof Map) {
+    const { entry } = shape;
+    const fieldsOf = (v: unknown) => withTexts(entry, entry.entryOf ? v : { value: v }, name) as object;
+    return Array.from(value, ([key, v]) => ({ [keyMember]: key, ...fieldsOf(v) }));
+  }
   if (Array.isArray(value)) return value.map((element) => withTexts(shape.elem, element, name));
   const { variants } = shape;
   const kind = shape.kindOf?.(value);

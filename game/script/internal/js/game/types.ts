@@ -19,6 +19,10 @@ export interface Shape {
   readonly class?: Function | undefined;
   /** Of the type on which `extend` was called, or the base of an `anyOf`. Its fields come first here. @internal */
   readonly base?: Shape | undefined;
+  /** Of an `orderedMap`: what the server has in its list. Its `key` is a further field there. @internal */
+  readonly entry?: Shape;
+  /** Of such an entry that is a struct or a union with a key, and has no value of its own in handlers. @internal */
+  readonly entryOf?: Shape;
   /** Of a `ref`. @internal */
   readonly referent?: Referent;
   /** Returns a new value. @internal */
@@ -197,7 +201,10 @@ export function array<T>(of: Type<T>, length: number): Factory<T[]> {
 
 const isKey = ({ kind }: Shape): boolean => /^(u?int\d+|string|enum)$/.test(kind);
 
-/** A `Map` with integers or strings as keys. Each tick gets it in the order of its keys. Lists are faster. */
+/**
+ * A `Map` with integers or strings as keys. Each tick gets it sorted by key; to keep the order of insertion, use
+ * `orderedMap`. Lists are faster.
+ */
 export function map<K extends number | string, V>(keys: Type<K>, values: Type<V>): Factory<Map<K, V>> {
   const key = shapeOf(keys, 'the key of a map');
   if (!isKey(key)) throw new TypeError('the keys of a map are integers or strings');

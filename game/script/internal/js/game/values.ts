@@ -123,6 +123,10 @@ export function markStandIn(value: object, packed: string): object {
 export const isShownAs = ({ tags }: AnyType, word: string): boolean =>
   (tags['show'] ?? '').split(',').some((each) => each.trim() === word);
 
+/** Returns the field that identifies an element of a list, if its type has one. @internal */
+export const keyField = ({ fields }: Shape): string | undefined =>
+  fields?.find(([, f]) => !f.shape.elem && (isShownAs(f, 'id') || isShownAs(f, 'player')))?.[0];
+
 /** Returns the field of a collection's elements that must equal their key. Clients then see a list. @internal */
 export function idField(key: Shape, { fields }: Shape): string | undefined {
   const isID = (field: AnyType): boolean => isShownAs(field, 'id') || isShownAs(field, 'player');

@@ -252,7 +252,7 @@ class Compiler {
           `w.bool(v != null); if (v != null) ${this.write(shape.elem!, 'v', 'name')}`,
         ];
       case 'map':
-        return this.map(shape, shape.key!, shape.elem!);
+        return this.map(shape, shape.key!, shape.entry?.entryOf ? shape.entry : shape.elem!);
       case 'collection': {
         const codec = `collections[${this.collections.push(shape) - 1}]`;
         return [`return ${codec}.read(r);`, `${this.check(shape, `${codec}.fits(v)`)} ${codec}.write(w, v, name);`];
@@ -321,7 +321,8 @@ class Compiler {
 
   private map(shape: Shape, key: Shape, elem: Shape): Bodies {
     // A key is not converted, or two could become one.
-    const exact = this.check(key, scalars[key.kind]?.fits('key') ?? 'true', 'key', 'keyName');
+    const whole = shape.entry ? "typeof key === 'string' && key.isWellFormed()" : 'true'; // a list would keep both
+    const exact = this.check(key, scalars[key.kind]?.fits('key') ?? whole, 'key', 'keyName');
     return [
       `const map = new Map();
       for (let n = r.uint32(); n > 0; n--) map.set(${this.read(key)}, ${this.read(elem)});

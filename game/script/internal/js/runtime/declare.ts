@@ -2,13 +2,14 @@
 
 import type { Grant } from '../game/grants.ts';
 import type { Handler, HandlerDetails, Service } from '../game/handlers.ts';
-import { stringify, withTexts } from '../game/json.ts';
+import { keyMember, stringify, withTexts } from '../game/json.ts';
 import type { Overlay, Watcher } from '../game/overlay.ts';
 import type { Game } from '../game/rules.ts';
 import type { Tick } from '../game/tick.ts';
 import type { Topic } from '../game/topics.ts';
 import type { Transfer } from '../game/transfers.ts';
 import { type AnyType, type Shape, shapeOf } from '../game/types.ts';
+import { factory, keyField } from '../game/values.ts';
 import { type Reader, Writer } from './buffer.ts';
 import { type Codec, compile, evaluate, type Hooks, keeping } from './codec.ts';
 import { readRuns } from './collection.ts';
@@ -105,6 +106,12 @@ function constantsOf({ rules, site }: Game<unknown>): { name: string; value: unk
     if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return { name, value };
     throw new DeclarationError(`constants.${name} must be a finite number, a string or a boolean`, site);
   });
+}
+
+/** Returns the fields that the server has. The key of an entry identifies it, unless its value does. */
+function storedFields(shape: Shape | undefined): Shape['fields'] {
+  if (!shape?.fields || !shape.key) return shape?.fields;
+  return [[keyMember, factory(shape.key, { show: keyField(shape) ? 'all' : 'id', entry: 'key' })], ...shape.fields];
 }
 
 /** Returns the games of the default export of game.ts. */
@@ -220,7 +227,8 @@ export class Program {
   private add(shape: Shape | undefined): void {
     if (!shape || this.indexes.has(shape)) return;
     const fields = [...(shape.fields ?? []), ...(shape.variants?.get('unknown')?.fields ?? [])]; // with its $variant
-    for (const inner of [shape.key, shape.elem, ...fields.map(([, type]) => this.stored(type))]) this.add(inner);
+    for (const inner of [shape.key, shape.elem, shape.entry]) this.add(inner);
+    for (const [, type] of fields) this.add(this.stored(type));
     this.indexes.set(shape, this.shapes.push(shape) - 1);
   }
 
@@ -286,13 +294,15 @@ export class Program {
       grants: this.grants.map(({ name }) => name),
       types: this.shapes.map((shape) => ({
         ...shape,
-        kind: shape?.kind === 'set' ? 'list' : shape?.kind,
+        kind: shape?.kind === 'set' || shape?.entry ? 'list' : shape?.kind,
         base: undefined,
+        entry: undefined,
+        entryOf: undefined,
         classes: shape?.kindOf && { public: this.shown.publicKinds.get(shape), lineages: this.shown.lineages(shape) },
         key: inner(shape?.key),
-        elem: inner(shape?.elem),
+        elem: inner(shape?.entry ?? shape?.elem),
         marked: shape && this.marked.has(shape),
-        fields: shape?.fields?.map(([name, type]) => ({ name, type: index(type), tags: type.tags })),
+        fields: storedFields(shape)?.map(([name, type]) => ({ name, type: index(type), tags: type.tags })),
       })),
       handlers: this.handlers.map((h) => ({
         ...locate(h.site),

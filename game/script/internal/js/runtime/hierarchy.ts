@@ -2,10 +2,10 @@
 // this module finds those.
 
 import type { AnyType, Shape } from '../game/types.ts';
-import { factory, isShownAs, lineageOf } from '../game/values.ts';
+import { factory, isShownAs, keyField, lineageOf } from '../game/values.ts';
 import type { Declared, Run } from './declare.ts';
 
-const isA = (shape: Shape, ancestor: Shape): boolean => lineageOf(shape).includes(ancestor);
+const isA = (shape: Shape, ancestor: Shape): boolean => lineageOf(shape.entryOf ?? shape).includes(ancestor);
 
 const typeOf = (shape: Shape): AnyType => factory(shape);
 
@@ -21,12 +21,31 @@ export class ShownTypes {
   readonly publicKinds = new Map<Shape, string[]>();
   /** The types that `sees` handlers are about. */
   private guarded: Shape[] = [];
+  /** The elements of what is shown as `'past'`, by the type of their values. */
+  private readonly past = new Map<Shape, Shape>();
 
   constructor(state: Shape) {
-    for (const { elem, fields = [] } of this.all.add(state)) {
-      if (elem) this.all.add(elem);
-      for (const [, field] of fields) if ('show' in field.tags) this.all.add(field.shape);
+    for (const { name, elem, entry = elem, fields = [] } of this.all.add(state)) {
+      if (entry) this.all.add(entry);
+      for (const [key, field] of fields) {
+        if ('show' in field.tags) this.all.add(field.shape);
+        if (isShownAs(field, 'past')) this.addPast(`${name}.${key}`, field.shape);
+      }
     }
+  }
+
+  /** `t.saw` is given an element without its key or its container, and has to find both. */
+  private addPast(name: string, container: Shape): void {
+    const element = container.entry ?? container.elem ?? container;
+    const value = element.entryOf ?? element;
+    if (container.entry && !keyField(value)) {
+      throw new TypeError(`${name}: past needs values with a field like id: uint32.show('id'), for t.saw to find them`);
+    }
+    if ((this.past.get(value) ?? element) !== element) {
+      throw new TypeError(`${name}: t.saw cannot tell it from another container of ${value.name} that is shown as ` +
+        'past; make both an orderedMap with one type of key, or both a list');
+    }
+    this.past.set(value, element);
   }
 
   /** Replaces the `sees` handlers by one for each shown type that they are about. An element must pass all of those. */
@@ -91,6 +110,8 @@ export class ShownTypes {
 
   /** Returns the type that the state has for instances of a class: that class, or an `anyOf` with it. */
   holding(type: AnyType): AnyType {
+    const past = this.past.get(type?.shape);
+    if (past?.entryOf) return typeOf(past);
     if (this.all.has(type?.shape)) return type;
     const union = [...this.all].find((shape) => [...classesOf(shape).values()].some((each) => isA(each, type?.shape)));
     return union ? typeOf(union) : type;

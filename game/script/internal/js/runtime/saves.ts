@@ -73,11 +73,13 @@ export function walkOf(shape: Shape, save: Shape): Walk | undefined {
   return undefined;
 }
 
-function walkElements({ kind, elem }: Shape, save: Shape): Walk | undefined {
+function walkElements({ kind, elem, entry }: Shape, save: Shape): Walk | undefined {
   const inner = kind !== 'collection' && walkOf(elem!, save);
   if (!inner) return undefined;
   if (kind === 'optional') return (value, visit, key) => void (value && inner(value, visit, key));
-  if (kind === 'map') return (map, visit) => (map as Map<Key, unknown>).forEach((x, key) => inner(x, visit, key));
+  if (kind === 'map' && !entry) {
+    return (map, visit) => (map as Map<Key, unknown>).forEach((x, key) => inner(x, visit, key));
+  }
   return (list, visit) => (list as unknown[]).forEach((x) => inner(x, visit));
 }
 

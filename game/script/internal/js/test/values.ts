@@ -1,7 +1,7 @@
 // Makes the values that handlers have from JSON.
 
 import type { Collection } from '../game/collection.ts';
-import { fromText } from '../game/json.ts';
+import { fromText, keyMember } from '../game/json.ts';
 import type { Slot } from '../game/referent.ts';
 import type { Shape } from '../game/types.ts';
 import { idField, variantShape } from '../game/values.ts';
@@ -57,6 +57,11 @@ export function revive(shape: Shape, json: unknown, isView = false): unknown {
     case 'array':
       return Array.from({ length: shape.length! }, (_, i) => revive(shape.elem!, members[i], isView));
     case 'map': {
+      const { entry } = shape;
+      if (entry) {
+        const valueIn = (each: Members) => revive(shape.elem!, entry.entryOf ? each : each['value'], isView);
+        return new Map(((json ?? []) as Members[]).map((each) => [revive(shape.key!, each[keyMember]), valueIn(each)]));
+      }
       const keys = Object.keys(members).map((key) => revive(shape.key!, key) as number | string);
       keys.sort((a, b) => (a < b ? -1 : 1));
       return new Map(keys.map((key) => [key, revive(shape.elem!, members[key], isView)]));

@@ -68,7 +68,7 @@ func writeWeb(src, file string) error {
 		b.WriteString(imports.ReplaceAllString(rest, ""))
 		return nil
 	}
-	for _, entry := range []string{"index.d.ts", "react.d.ts", "vite.d.ts"} {
+	for _, entry := range []string{"index.d.ts", "live.d.ts", "react.d.ts", "vite.d.ts"} {
 		if err := add(filepath.Join(src, entry)); err != nil {
 			return err
 		}

@@ -116,7 +116,11 @@ func bundle(web string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	later := slices.Concat(predict, marked)
+	live, err := build(filepath.Join(src, "live.ts"), api.BuildOptions{})
+	if err != nil {
+		return nil, err
+	}
+	later := slices.Concat(predict, marked, live)
 	short, err := private(web, later)
 	if err != nil {
 		return nil, err
@@ -136,10 +140,11 @@ func bundle(web string) (map[string][]byte, error) {
 	// The address of a game's script is known only at run time. esbuild removes the comments that tell bundlers so.
 	predict = bytes.ReplaceAll(predict, []byte("import("), []byte("import(/* webpackIgnore: true *//* @vite-ignore */"))
 	files := map[string][]byte{"app.js": page, "overtime.js": client, apart + "predict.js": predict, apart + "marked.js": marked, "overtime.d.ts": types}
+	files[apart+"live.js"] = live
 	if files[apart+"local.js"], err = build(filepath.Join(src, "local", "local.ts"), api.BuildOptions{}); err != nil {
 		return nil, err
 	}
-	for _, name := range []string{"react.js", "react.d.ts", "vite.js", "vite.d.ts"} {
+	for _, name := range []string{"live.d.ts", "react.js", "react.d.ts", "vite.js", "vite.d.ts"} {
 		if files[apart+name], err = compiled(web, name); err != nil {
 			return nil, err
 		}

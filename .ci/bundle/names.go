@@ -71,9 +71,13 @@ func members(patterns ...string) (map[string]bool, error) {
 // private returns short names for the members that the client's classes keep to themselves: in its sources such a name stands behind "this." and where
 // it is declared private, nowhere else. So it may be that of anything else, too, and two files may share a short one.
 func private(web string, module []byte) (map[string]any, error) {
-	files, err := filepath.Glob(filepath.Join(web, "src", "client", "*.ts"))
-	if err != nil {
-		return nil, err
+	var files []string
+	for _, folder := range []string{"client", "structs"} { // a name that both have is replaced in both
+		found, err := filepath.Glob(filepath.Join(web, "src", folder, "*.ts"))
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, found...)
 	}
 	kept := map[string]bool{}
 	for _, w := range words.FindAllString(string(module), -1) {

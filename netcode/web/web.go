@@ -36,6 +36,7 @@ var served = map[string]string{
 	besidePredict:    "text/javascript; charset=utf-8", // which that loads when it is needed
 	besideLocal:      "text/javascript; charset=utf-8",
 	besideMarked:     "text/javascript; charset=utf-8",
+	liveObjects:      "text/javascript; charset=utf-8", // a module that a page may import too
 	"/overtime.d.ts": "text/plain; charset=utf-8",
 	tarball:          "application/gzip", // the client, for npm install URL
 }
@@ -45,12 +46,13 @@ const (
 	besidePredict = "/overtime-predict.js"
 	besideLocal   = "/overtime-local.js"
 	besideMarked  = "/overtime-marked.js"
+	liveObjects   = "/overtime-live.js"
 )
 
 // packed are the files of the npm package.
 var packed = []string{"package.json", "README.md", "dist/overtime.js", "dist/overtime-predict.js", "dist/overtime-marked.js", "dist/overtime.d.ts",
 	"dist/overtime-react.js", "dist/overtime-react.d.ts", "dist/overtime-vite.js", "dist/overtime-vite.d.ts",
-	"dist/overtime-local.js"}
+	"dist/overtime-local.js", "dist/overtime-live.js", "dist/overtime-live.d.ts"}
 
 // Files serves a file system as a static host would, with content ETags, compression and range requests, and a folder's
 // index.html for the folder. Each version of a file is compressed once. Requests that name no file, and methods other

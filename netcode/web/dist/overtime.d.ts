@@ -1308,6 +1308,12 @@ type ReplyOf<C> = C extends {
 type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
 /** The index in a list, or the key in a map. */
 type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
+/** The fields of a state that are an orderedMap. */
+type OrderedMaps<S> = {
+    [K in keyof S]: S[K] extends ReadonlyMap<unknown, unknown> ? K : never;
+}[keyof S];
+/** A callback for the elements of such a field. */
+type EntryCallback<M> = M extends ReadonlyMap<infer K, infer V> ? (element: V, key: K) => void : never;
 /**
  * Any match that has some commands, for code that several games share. They are given as generated types have them:
  * WithCommands<Pick<Commands, 'drink' | 'drop'>>.
@@ -1358,8 +1364,10 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
      * Calls f for each element that is in a list or map of the state, or enters it, with its index or key. If the page
      * draws with frame, f runs before frame returns the element. Returns how to stop that.
      */
+    onAdd<K extends OrderedMaps<G['state']> & string>(map: K, f: EntryCallback<G['state'][K]>): () => void;
     onAdd<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void): () => void;
     /** Calls f with the last value and the last index or key of each element that leaves a list or map; see onAdd. */
+    onRemove<K extends OrderedMaps<G['state']> & string>(map: K, f: EntryCallback<G['state'][K]>): () => void;
     onRemove<K extends keyof G['state'] & string>(list: K, f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void): () => void;
     /** Sends what f returns in every tick. With prediction f also runs for every frame: it must have no side effects. */
     input(f: () => G['input']): void;

@@ -53,7 +53,7 @@ export interface WelcomeSpec {
   match?: string; player?: number; hz?: number; every?: number; kinds?: KindSpec[]; resume?: string; sample?: number;
   command?: number; message?: number; standby?: string; tick?: number; epoch?: number; commandRate?: number;
   payloadLimit?: number;
-  redundancy?: boolean; game?: string; gameVersion?: number;
+  redundancy?: boolean; game?: string; gameVersion?: number; description?: string;
 }
 
 export function welcome(w: WelcomeSpec): ArrayBuffer {
@@ -70,7 +70,9 @@ export function welcome(w: WelcomeSpec): ArrayBuffer {
   const resume = b.createString(w.resume ?? 'r1');
   const standby = b.createString(w.standby ?? '');
   const game = b.createString(w.game ?? '');
+  const description = w.description && b.createString(w.description);
   Welcome.startWelcome(b);
+  if (description) Welcome.addDescription(b, description);
   Welcome.addGame(b, game);
   Welcome.addGameVersion(b, w.gameVersion ?? 0);
   Welcome.addMatch(b, match);

@@ -9,21 +9,25 @@ import { repo } from './repo.js';
 
 const tsc = repo('netcode/web/node_modules/.bin/tsc');
 
-const program = `import { connect, Server, type Status } from 'overtime-client';
+const program = `import { bind, connect, type GameTypes, Server, type Status } from 'overtime-client';
+import { liveState } from 'overtime-client/live';
+interface Game extends GameTypes { state: { heroes: { readonly [key: string]: { readonly hp: number } } } }
 export async function play(): Promise<void> {
   const match = connect(await new Server('http://127.0.0.1:8080').enter({ game: 'tag' }));
   match.on('status', (s: Status) => console.log(s.text));
   const x: number | undefined = match.each('player', match.moment())[0]?.['x'];
-  void x;
+  const live = await liveState(bind<Game>(match));
+  live.onAdd(live.state.heroes, (hero, key) => live.onField(hero, 'hp', (hp) => hp.toFixed(x) + key.trim()));
 }
 `;
 
 /** Also loads what the client loads later. */
 const start = `import { connect, Server } from 'overtime-client';
+import { liveState } from 'overtime-client/live';
 const match = connect({ url: 'ws://127.0.0.1/', token: 'none', socket: () => ({ close() {} }) });
 await match.predict('player', {});
 match.close();
-console.log(typeof Server);
+console.log(typeof Server, typeof liveState);
 `;
 
 test('installs from a packed file, and compiles and runs without anything else', (t) => {
@@ -42,5 +46,5 @@ test('installs from a packed file, and compiles and runs without anything else',
   run(tsc, ...strict, '--module', 'nodenext', 'game.mts');
   run(tsc, ...strict, '--module', 'esnext', '--moduleResolution', 'bundler', 'game.ts');
   writeFileSync(path.join(dir, 'run.mjs'), start);
-  assert.equal(run('node', 'run.mjs').trim(), 'function');
+  assert.equal(run('node', 'run.mjs').trim(), 'function function');
 });

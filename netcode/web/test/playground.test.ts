@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { compare, Deliveries, History } from '../src/dev/playground/sight.js';
+import { compare, Deliveries, History, withLists } from '../src/dev/playground/sight.js';
 
 const marks = (mine: unknown, ...others: unknown[]) => Object.fromEntries(compare(mine, others));
 
@@ -18,6 +18,12 @@ test('the playground marks the outermost parts that other seats lack', () => {
 test('elements are compared whatever their indices are', () => {
   const [a, b, c] = [1, 2, 3].map((id) => ({ id, x: 5 }));
   assert.deepEqual(marks({ near: [a, b] }, { near: [b, c] }), { '/near/0': 1 });
+});
+
+test('an ordered map is shown as its entries', () => {
+  const state = { seats: new Map([['zoe', { wins: new Map([[3, 1]]) }]]) };
+  assert.deepEqual(withLists(state), { seats: [{ mapKey: 'zoe', wins: [{ mapKey: 3, value: 1 }] }] });
+  assert.equal(withLists(state), withLists(state));
 });
 
 test('a state holds until the next', () => {

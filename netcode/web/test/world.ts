@@ -34,6 +34,8 @@ export function kindSpec(name: string, ...fields: string[]): KindSpec {
 export class World {
   tick = 100;
   epoch = 1;
+  /** What the welcome says of the types. */
+  description: object | undefined;
   /** By channel, with All last, and by id. */
   readonly channels: Map<number, Map<number, WorldRow>>;
   private readonly kinds: Kind[];
@@ -60,7 +62,8 @@ export class World {
     if (newNode) this.numbers = new Map();
     if (newNode) this.epoch++;
     this.sentTexts.clear();
-    return welcome({ kinds: this.specs, epoch: this.epoch, tick: this.tick });
+    const description = JSON.stringify(this.description);
+    return welcome({ kinds: this.specs, epoch: this.epoch, tick: this.tick, description });
   }
 
   /** The messages that lead from the last ones to the present tick. Channels other than All may start anew. */

@@ -11,7 +11,10 @@ export const ROOT_KEY = 1;
 /** The rows of one element. */
 export interface Member {
   readonly key: number;
-  /** Its rank, its index or, in a packed list, its end. Another at, or another group, makes a new member. */
+  /**
+   * Its rank, its index or, in a packed list, its end. In a sorted map it stands for the key, and need not be a number.
+   * Another at, or another group, makes a new member.
+   */
   readonly at: number;
   readonly group: Group;
   /** One for each part. It is replaced, never modified. */
@@ -101,7 +104,7 @@ export class Groups {
     }
     if (!changed && this.touched.length === 0) return NONE;
     changed ??= [];
-    for (const slot of this.touched) this.settle(slot, changed);
+    for (const slot of this.touched) this.settle(slot, changed, source);
     this.touched = [];
     for (const group of changed) {
       applyChanges(group);
@@ -130,7 +133,8 @@ export class Groups {
       keys.push((last = key));
       const parent = parentOf(row);
       if (group?.parent !== parent) group = noted(this.groupOf(parent), changed);
-      members.push({ key, at: atOf(row), group, rows: [row], index: 0, entry: undefined, twin: undefined });
+      const at = this.atOf(row, source);
+      members.push({ key, at, group, rows: [row], index: 0, entry: undefined, twin: undefined });
       group.came.push(members[i]!);
     }
     this.lists[0] = list;
@@ -187,7 +191,7 @@ export class Groups {
   }
 
   /** Gives a slot the members that its rows make, and notes the change in their groups. */
-  private settle(slot: Slot, changed: Group[]): void {
+  private settle(slot: Slot, changed: Group[], source: RowSource): void {
     const { key, rows: all, member: old } = slot;
     const step = this.lists.length;
     for (let m = old; m; m = m.twin) noted(m.group, changed).gone.push(m);
@@ -196,7 +200,7 @@ export class Groups {
     for (let first = 0; all[first]; first += step) {
       const row = all[first]!;
       const rows = all.length === step ? all : [row, ...all.slice(1, step)];
-      const at = atOf(row, this.rankPart > 0 ? rows[this.rankPart] : undefined);
+      const at = this.atOf(row, source, this.rankPart > 0 ? rows[this.rankPart] : undefined);
       const parent = parentOf(row);
       if (first === 0 && old?.at === at && old.group.parent === parent && !old.twin) {
         old.rows = rows;
@@ -217,11 +221,18 @@ export class Groups {
     this.byParent.set(parent, group);
     return group;
   }
+
+  /** The at of a member, from its first row and the one that has its rank. */
+  private atOf(row: Entity, source: RowSource, ranked = row): number {
+    const { mapKey, ordered } = this.container;
+    if (mapKey && !ordered) return sortable(mapKey.decode(row, source.text)) as number;
+    return ranked['$at'] ?? row['$end'] ?? 0;
+  }
 }
 
-/** The at of a member, from its first row and the one that has its rank. */
-function atOf(row: Entity, ranked = row): number {
-  return ranked['$at'] ?? row['$end'] ?? 0;
+/** The server sorts strings by code point. For < to do the same, surrogates must follow all other code units. */
+function sortable(key: unknown): unknown {
+  return typeof key === 'string' ? key.replace(/[\ud7ff\ue000-\uffff]/g, '\ud7ff$&') : key;
 }
 
 function parentOf(row: Entity): number {
@@ -261,5 +272,5 @@ function sorted(list: Member[], order: (a: Member, b: Member) => number): Member
 }
 
 function inOrder(a: Member, b: Member): number {
-  return a.at - b.at || a.key - b.key;
+  return a.at === b.at ? a.key - b.key : a.at < b.at ? -1 : 1;
 }

@@ -17,23 +17,23 @@ export type TextLookup = (value: number) => string;
 /** A scalar of an element. */
 export interface Column {
   /** Property names from the element to the value; empty if the element is the value. */
-  readonly path: readonly string[];
+  path: readonly string[];
   decode(row: Entity, text: TextLookup): unknown;
 }
 
 /** One kind of row of a table. */
 export interface Part {
   readonly kind: string;
-  readonly columns: readonly Column[];
+  readonly columns: Column[];
 }
 
 /** The root, or a slice, array, map, pointer or predicted struct. */
 export interface Container {
-  readonly shape: 'slice' | 'array' | 'map' | 'pointer' | 'struct';
+  shape: 'slice' | 'array' | 'map' | 'pointer' | 'struct';
   /** Of an array. */
   readonly length: number;
   /** Property names from the parent's element to the container. */
-  readonly path: readonly string[];
+  path: readonly string[];
   /** The first exists for every element that the player sees. */
   readonly parts: Part[];
   readonly children: Container[];
@@ -41,6 +41,8 @@ export interface Container {
   packed: boolean;
   /** The key of a map's entry, with all its digits. */
   mapKey?: Column;
+  /** It is an orderedMap, whose entries are ranked as those of a slice. Any other map is sorted by key. */
+  ordered?: boolean;
   /** The field that identifies an element, with all its digits, and the index of its part. */
   id?: { readonly part: number; readonly column: Column };
   /** The further part that has the order of a slice. */
@@ -67,6 +69,7 @@ export interface Layout {
 interface TypeInfo {
   ids?: Record<string, string>;
   variants?: Record<string, string>;
+  entries?: Record<string, boolean>;
   replies?: Record<string, Bigints>;
   messages?: Record<string, Bigints>;
   result?: Bigints;
@@ -102,6 +105,7 @@ export function parseLayout(kinds: readonly KindNames[], description = '', previ
     addPart(containerOf(name), Number(part), kind, info['ids']?.[name]);
   }
   for (const [name, kind] of Object.entries(info['variants'] ?? {})) containerOf(name).variant = kind;
+  for (const [name, wraps] of Object.entries(info['entries'] ?? {})) makeOrderedMap(containerOf(name), wraps);
   return {
     source,
     root: containerOf(ROOT),
@@ -118,6 +122,15 @@ function parseContainer(segment: string): Container {
   const shape = SHAPES[suffix || '!'] ?? 'array';
   const length = shape === 'array' ? Number(suffix.slice(1, -1)) : 0;
   return { shape, length, path: splitPath(path), parts: [], children: [], packed: false };
+}
+
+/** Turns a slice of entries into a map. An entry begins with its key, and may wrap its value in a field. */
+function makeOrderedMap(c: Container, wraps: boolean): void {
+  c.shape = 'map';
+  c.ordered = true;
+  c.mapKey = c.parts[0]!.columns.shift();
+  if (!wraps) return;
+  for (const inner of [...c.parts.flatMap((p) => p.columns), ...c.children]) inner.path = inner.path.slice(1);
 }
 
 function splitPath(path: string): string[] {

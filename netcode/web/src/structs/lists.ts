@@ -4,14 +4,14 @@ import { guarded } from '../client/emitter.js';
 import { newIndexes } from '../client/sorted.js';
 import { diff, type Edits } from './diff.js';
 import type { Container } from './layout.js';
-import type { Branch, Entry, Tree } from './tree.js';
+import type { Branch, Entry, RowSource, Tree } from './tree.js';
 
 export type ElementCallback = (element: never, key: never) => void;
 
 /** The content of a list or map at one time: the entries of a branch, or plain values. */
-type Content = Branch | PlainList;
+export type Content = Branch | PlainList;
 
-interface PlainList {
+export interface PlainList {
   readonly values: readonly unknown[];
   /** In an array, a value is identified by its index too. In a slice, values are compared in order. */
   readonly isArray: boolean;
@@ -19,8 +19,16 @@ interface PlainList {
 
 const EMPTY: Content = { values: [], isArray: false };
 
+/** Follows the trees that a page draws, or else the newest ones. */
+export interface TreeWatch {
+  /** The tree may be the same as in the last call. The source has the rows that it was built of. */
+  update(tree: Tree, source: RowSource): void;
+  /** The state has gone, and the next tree does not continue it. */
+  clear(): void;
+}
+
 /** Watches the list or map at a path such as bag.items. */
-export class ListWatch {
+export class ListWatch implements TreeWatch {
   readonly added = new Set<ElementCallback>();
   readonly removed = new Set<ElementCallback>();
   private known = EMPTY;
@@ -74,11 +82,11 @@ function call(f: ElementCallback, content: Content, i: number): void {
   guarded(() => f((entry ? entry.value : (content as PlainList).values[i]) as never, key as never));
 }
 
-function indexes(content: Content): number[] {
+export function indexes(content: Content): number[] {
   return ('entries' in content ? content.entries : content.values).map((_, i) => i);
 }
 
-function compare(before: Content, after: Content): Edits {
+export function compare(before: Content, after: Content): Edits {
   if ('entries' in before && 'entries' in after) return compareEntries(before, after);
   if ('entries' in before || 'entries' in after || before.isArray !== after.isArray) {
     return { removed: indexes(before), added: indexes(after) };
@@ -105,7 +113,7 @@ function compareEntries(before: Branch, after: Branch): Edits {
 }
 
 /** The indexes of some entries by what identifies them. Equal ids are told apart by their order. */
-function identities({ container, entries }: Branch, some: readonly number[]): Map<string, number> {
+export function identities({ container, entries }: Branch, some: readonly number[]): Map<string, number> {
   const plain = isPlain(container);
   const counts = new Map<string, number>();
   return new Map(some.map((i) => {
@@ -147,7 +155,7 @@ function contentAt(parent: Container, element: Entry | undefined, path: string):
   return array ? { values: array as unknown[], isArray: true } : EMPTY;
 }
 
-function contentOf(branch: Branch): Content {
+export function contentOf(branch: Branch): Content {
   const { container, scalars, value } = branch;
   if (scalars) return { values: scalars, isArray: container.shape !== 'slice' };
   return isPlain(container) && container.shape === 'slice' ? { values: value as unknown[], isArray: false } : branch;

@@ -8,7 +8,7 @@ import { type Controls, type GameMessage, tooLong, type Viewpoint, type Welcome 
 import type { Replay } from '../client/replay.js';
 import { Calls, CommandError } from './calls.js';
 import { type Layout, parseLayout } from './layout.js';
-import { ListWatch } from './lists.js';
+import { type ElementCallback, ListWatch, type TreeWatch } from './lists.js';
 import { type RowSource, type Tree, TreeBuilder } from './tree.js';
 
 /** The shape of the interface Game that "overtime types" writes. */
@@ -36,6 +36,10 @@ export type ReplyOf<C> = C extends { reply: infer R } ? R : never;
 export type ElementOf<L> = L extends readonly (infer E)[] ? NonNullable<E> : L[keyof L];
 /** The index in a list, or the key in a map. */
 export type KeyOf<L> = unknown extends L ? number | string : string extends keyof L ? string : number;
+/** The fields of a state that are an orderedMap. */
+export type OrderedMaps<S> = { [K in keyof S]: S[K] extends ReadonlyMap<unknown, unknown> ? K : never }[keyof S];
+/** A callback for the elements of such a field. */
+export type EntryCallback<M> = M extends ReadonlyMap<infer K, infer V> ? (element: V, key: K) => void : never;
 
 /**
  * Any match that has some commands, for code that several games share. They are given as generated types have them:
@@ -120,6 +124,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   /** It stays while another module is loaded. */
   private predicted: PredictedMessages | undefined;
   private readonly lists = new Map<string, ListWatch>();
+  private readonly watches = new Set<TreeWatch>();
 
   /** The client has the connection: status, roster, leave and so on. */
   constructor(readonly client: Client, private game?: string) {
@@ -178,8 +183,9 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   frame(at = this.client.moment()): G['state'] | undefined {
     this.drawing = true;
     this.drawnAt = at;
-    const drawn = this.builders?.drawn.build(this.drawnTree);
-    if (drawn?.root) this.updateLists((this.drawnTree = drawn)); // after a hot reload, there are no rows for a moment
+    const builder = this.builders?.drawn;
+    const drawn = builder?.build(this.drawnTree); // after a hot reload, there are no rows for a moment
+    if (drawn?.root) this.updateWatches((this.drawnTree = drawn), builder!);
     if (this.here) this.predictMessages();
     return this.drawnTree?.root as G['state'] | undefined;
   }
@@ -204,20 +210,24 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
    * Calls f for each element that is in a list or map of the state, or enters it, with its index or key. If the page
    * draws with frame, f runs before frame returns the element. Returns how to stop that.
    */
+  onAdd<K extends OrderedMaps<G['state']> & string>(map: K, f: EntryCallback<G['state'][K]>): () => void;
   onAdd<K extends keyof G['state'] & string>(
     list: K,
     f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void,
-  ): () => void {
+  ): () => void;
+  onAdd(list: string, f: ElementCallback): () => void {
     const watch = this.watchList(list);
     watch.replay(f);
     return listen(watch.added, f);
   }
 
   /** Calls f with the last value and the last index or key of each element that leaves a list or map; see onAdd. */
+  onRemove<K extends OrderedMaps<G['state']> & string>(map: K, f: EntryCallback<G['state'][K]>): () => void;
   onRemove<K extends keyof G['state'] & string>(
     list: K,
     f: (element: ElementOf<G['state'][K]>, key: KeyOf<G['state'][K]>) => void,
-  ): () => void {
+  ): () => void;
+  onRemove(list: string, f: ElementCallback): () => void {
     return listen(this.watchList(list).removed, f);
   }
 
@@ -315,7 +325,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   private dropState(): void {
     this.builders = this.newestTree = this.drawnTree = this.result = undefined;
     this.unheard = [];
-    for (const watch of this.lists.values()) watch.clear();
+    for (const watch of this.watches) watch.clear();
   }
 
   /** Nothing that is awaited from the server will come. */
@@ -345,7 +355,7 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
     const paused = client.state.one('overtime.match')?.['state'] === PAUSED;
     const acknowledged = paused ? 0 : (client.state.one('overtime.ack')?.['command'] ?? 0);
     this.calls.expire(acknowledged, client.tick, REPLY_SECONDS * client.welcome!.hz);
-    this.updateUndrawnLists();
+    this.updateUndrawn();
     notify(this.subscribers, undefined);
   }
 
@@ -400,19 +410,27 @@ export class TypedMatch<G extends GameTypes = AnyGame> {
   }
 
   private watchList(name: string): ListWatch {
-    if (!this.lists.has(name)) {
-      this.lists.set(name, new ListWatch(name));
-      queueMicrotask(() => this.updateUndrawnLists()); // a quiet match sends no further tick
+    let watch = this.lists.get(name);
+    if (!watch) {
+      this.lists.set(name, (watch = new ListWatch(name)));
+      this.addWatch(watch);
     }
-    return this.lists.get(name)!;
+    return watch;
   }
 
-  private updateUndrawnLists(): void {
-    if (this.lists.size > 0 && !this.drawing && this.state) this.updateLists(this.newestTree!);
+  /** Returns how to remove it. The entry for live objects calls this too. */
+  private addWatch(watch: TreeWatch): () => void {
+    queueMicrotask(() => this.updateUndrawn()); // a quiet match sends no further tick
+    return listen(this.watches, watch);
   }
 
-  private updateLists(tree: Tree): void {
-    for (const watch of this.lists.values()) watch.update(tree);
+  private updateUndrawn(): void {
+    if (this.watches.size === 0 || this.drawing || !this.state || !this.builders) return;
+    this.updateWatches(this.newestTree!, this.builders.newest);
+  }
+
+  private updateWatches(tree: Tree, { source }: TreeBuilder): void {
+    for (const watch of this.watches) watch.update(tree, source);
   }
 }
 

@@ -55,7 +55,7 @@ export class TreeBuilder {
 
   constructor(
     readonly layout: Layout,
-    private readonly source: RowSource,
+    readonly source: RowSource,
   ) {
     this.root = new Groups(layout.root, layout.keyMask);
   }
@@ -121,7 +121,8 @@ export class TreeBuilder {
     const c = groups.container;
     const { text } = this.source;
     const { rows } = m;
-    const key = c.mapKey ? String(c.mapKey.decode(rows[0]!, text)) : c.shape === 'array' ? m.at : '';
+    const mapKey = c.mapKey?.decode(rows[0]!, text) as Entry['key'] | undefined;
+    const key = c.mapKey ? (c.ordered ? mapKey! : String(mapKey)) : c.shape === 'array' ? m.at : '';
     const idRow = c.id && rows[c.id.part];
     const id = idRow ? c.id!.column.decode(idRow, text) : c.mapKey ? key : m.key;
     const old = likely?.id === id ? likely : find(id);
@@ -194,9 +195,14 @@ function sameRows(a: Member['rows'], b: Member['rows']): boolean {
 
 /** As collect, but the earlier value if that has the same items. */
 function collectLike(earlier: Branch | undefined, c: Container, entries: readonly Entry[]): unknown {
+  if (c.shape === 'map') return earlier && sameContent(earlier.entries, entries) ? earlier.value : collect(c, entries);
   const value = collect(c, entries);
   const isCollection = c.shape !== 'pointer' && c.shape !== 'struct';
   return isCollection && sameItems(earlier?.value, value) ? earlier!.value : value;
+}
+
+function sameContent(a: readonly Entry[], b: readonly Entry[]): boolean {
+  return a.length === b.length && a.every(({ key, value }, i) => key === b[i]!.key && Object.is(value, b[i]!.value));
 }
 
 /** The value of a container that has these entries. */
@@ -204,8 +210,10 @@ function collect(c: Container, entries: readonly Entry[]): unknown {
   switch (c.shape) {
     case 'slice':
       return entries.map((e) => e.value);
-    case 'map': // fromEntries also defines a key named __proto__ as an ordinary property
-      return Object.fromEntries(entries.map((e) => [e.key, e.value]));
+    case 'map': {
+      const pairs = entries.map((e) => [e.key, e.value] as const);
+      return c.ordered ? new Map(pairs) : Object.fromEntries(pairs); // which defines even __proto__ as a property
+    }
     case 'array': {
       const slots = Array.from<unknown>({ length: c.length }).fill(null);
       for (const e of entries) slots[e.key as number] = e.value;

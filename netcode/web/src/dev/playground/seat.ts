@@ -6,7 +6,7 @@ import { Forms } from './forms.js';
 import type { Game } from './game.js';
 import { clientLens } from './lenses.js';
 import { at, button, el, labelled, parse, text } from './shared.js';
-import { History, teams } from './sight.js';
+import { History, teams, withLists } from './sight.js';
 import { inline, type Lens, Log, Tree } from './view.js';
 
 /** What the tab remembers of a seat. */
@@ -146,7 +146,7 @@ export class Seat {
 
   private state(): unknown {
     const { client, match } = this;
-    if (match || !client?.welcome) return match?.state;
+    if (match || !client?.welcome) return withLists(match?.state);
     return Object.fromEntries(client.welcome.kinds.filter((k) => !k.name.startsWith('overtime.')).map((k) => {
       const rows = client.state.each(k.name) as Record<string, number | string>[];
       for (const row of rows) for (const f of k.fields) if (f.text) row[f.name] = client.text(row[f.name] as number);

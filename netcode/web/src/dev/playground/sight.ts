@@ -3,6 +3,23 @@
 export const isGroup = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null;
 
+const listed = new WeakMap<object, unknown>();
+
+/** Returns a state with each Map as the list of entries that the server has. Equal parts stay the same objects. */
+export function withLists(value: unknown): unknown {
+  if (!isGroup(value)) return value;
+  if (listed.has(value)) return listed.get(value);
+  let copy: unknown;
+  if (value instanceof Map) copy = Array.from(value, ([mapKey, x]) => entryOf(mapKey, withLists(x)));
+  else if (Array.isArray(value)) copy = value.map(withLists);
+  else copy = Object.fromEntries(Object.entries(value).map(([key, x]) => [key, withLists(x)]));
+  listed.set(value, copy);
+  return copy;
+}
+
+const entryOf = (mapKey: unknown, value: unknown): object =>
+  isGroup(value) && !Array.isArray(value) ? { mapKey, ...value } : { mapKey, value };
+
 /** Whether two values may be views of the same thing: no field that both have differs. */
 function agree(a: unknown, b: unknown): boolean {
   if (a === null || b === null || a === undefined || b === undefined || Array.isArray(a)) return true;

@@ -1,7 +1,8 @@
 // The tutorial's game, drawn with PixiJS. netcode/web/browser/pixi.test.ts checks its types, builds it and plays it.
 import { bind, connect, Server, type TypedMatch } from 'overtime-client';
+import { liveState, type LiveState } from 'overtime-client/live';
 import { Application, Container, Graphics, Sprite, Text, type Texture } from 'pixi.js';
-import type { Game, State } from './game.gen.ts';
+import type { Coin, Game, Player, State } from './game.gen.ts';
 
 async function main(): Promise<void> {
   const app = new Application();
@@ -14,42 +15,29 @@ async function main(): Promise<void> {
   const disc = app.renderer.generateTexture(new Graphics().circle(0, 0, 64).fill(0xffffff));
 
   const match = bind<Game>(connect(await new Server(location.origin).enter()));
-  const players = addSprites(match, world, disc);
+  const live = await liveState(match); // waits for the first state
+  addSprites(live, match, world, disc);
   readKeyboard(match);
 
   app.ticker.add(() => {
-    const state = match.frame();
-    if (state) movePlayers(state, players, match.player);
-    const me = state?.players.find((p) => p.number === match.player);
+    match.frame(); // updates the live objects, and calls their callbacks
+    const me = live.state.players.find((p) => p.number === match.player);
     if (me) follow(app, world, me);
     hud.text = match.client.status.text || `Points: ${me?.points ?? 0}`;
   });
 }
 
-/** Keeps a sprite for each coin and player, and returns those of the players, by number. */
-function addSprites(match: TypedMatch<Game>, world: Container, texture: Texture): Map<number, Sprite> {
-  const add = (size: number) => world.addChild(new Sprite({ texture, anchor: 0.5, width: size, height: size }));
-  const remove = (sprites: Map<number, Sprite>, key: number) => {
-    sprites.get(key)?.destroy();
-    sprites.delete(key);
+function addSprites(live: LiveState<State>, match: TypedMatch<Game>, world: Container, texture: Texture): void {
+  /** Adds a sprite that follows an element, and goes with it. */
+  const add = (element: Player | Coin, size: number, tint: number) => {
+    const sprite = world.addChild(new Sprite({ texture, anchor: 0.5, width: size, height: size, tint }));
+    live.onField(element, 'x', (x) => (sprite.x = x));
+    live.onField(element, 'y', (y) => (sprite.y = y));
+    live.onGone(element, () => sprite.destroy());
   };
 
-  const coins = new Map<number, Sprite>();
-  match.onAdd('coins', ({ id, x, y }) => coins.set(id, Object.assign(add(24), { x, y, tint: 0xffcc33 })));
-  match.onRemove('coins', ({ id }) => remove(coins, id));
-
-  const players = new Map<number, Sprite>();
-  match.onAdd('players', ({ number }) => players.set(number, add(46)));
-  match.onRemove('players', ({ number }) => remove(players, number));
-  return players;
-}
-
-function movePlayers(state: State, sprites: Map<number, Sprite>, own: number): void {
-  for (const p of state.players) {
-    const sprite = sprites.get(p.number)!;
-    sprite.position.set(p.x, p.y);
-    sprite.tint = p.number === own ? 0xff5544 : 0x55aaff;
-  }
+  live.onAdd(live.state.coins, (coin) => add(coin, 24, 0xffcc33));
+  live.onAdd(live.state.players, (player) => add(player, 46, player.number === match.player ? 0xff5544 : 0x55aaff));
 }
 
 function readKeyboard(match: TypedMatch<Game>): void {

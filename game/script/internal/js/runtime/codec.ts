@@ -151,9 +151,7 @@ interface Part {
 }
 
 class Compiler {
-  /** The structs whose values are instances, or have references. The code knows them by their indexes. */
-  readonly classes: Shape[] = [];
-  /** Likewise, all structs and variants. */
+  /** All structs and variants. The code knows them by their indexes. */
   readonly structs: Shape[] = [];
   /** Likewise. */
   readonly collections: Shape[] = [];
@@ -363,18 +361,14 @@ class Compiler {
 
   /** Returns an expression that makes a struct of its values, and statements that check the struct `v`. */
   private object(shape: Shape, values: string[]): [make: string, check: string] {
-    const { fields = [] } = shape;
-    const foreign = `checkForeign(hooks, structs[${this.structs.push(shape) - 1}], v);`;
-    const plain = `if (Object.getPrototypeOf(v) !== Object.prototype) ${foreign}`;
-    if (!shape.class && !fields.some(([, type]) => type.shape.referent)) {
-      return [`{ ${fields.map(([key], i) => `${quote(key)}: ${values[i]}`).join(', ')} }`, plain];
-    }
-    const i = this.classes.push(shape) - 1;
-    if (!shape.class) return [`new Class${i}(${values.join(', ')})`, plain];
+    const i = this.structs.push(shape) - 1;
+    const make = `new Struct${i}(${values.join(', ')})`;
+    const foreign = `checkForeign(hooks, structs[${i}], v);`;
+    if (!shape.class) return [make, `if (v.constructor !== Object) ${foreign}`];
     return [
-      `new Class${i}(${values.join(', ')})`,
+      make,
       `let n = 0; for (const key in v) n++;
-      if (n > ${fields.length} || Object.getPrototypeOf(v) !== prototype${i}) ${foreign}`,
+      if (n > ${shape.fields!.length} || Object.getPrototypeOf(v) !== prototype${i}) ${foreign}`,
     ];
   }
 
@@ -431,14 +425,20 @@ class Compiler {
     ];
   }
 
-  /** Returns the code that makes instances of a class without its own constructor. */
+  /**
+   * Returns the code that makes the values of a struct, or the instances of a class without its own constructor.
+   *
+   * An object literal would share its hidden class with all of the game's literals that begin with the same keys. V8
+   * deprecates that class when one of those gets a fraction in place of an integer. But compiled code goes on making
+   * literals with it, and each of them is then migrated on its first use.
+   */
   constructorOf({ fields = [] }: Shape, i: number): string {
     const assignments = fields.map(([key, type], n) => {
       const reference = this.reference(key, type);
       return reference ? `${reference}.define(this, v${n});` : `this[${quote(key)}] = v${n};`;
     });
-    return `function Class${i}(${fields.map((_, n) => `v${n}`).join()}) { ${assignments.join(' ')} }
-      const prototype${i} = Class${i}.prototype = (classes[${i}].class ?? Object).prototype;`;
+    return `function Struct${i}(${fields.map((_, n) => `v${n}`).join()}) { ${assignments.join(' ')} }
+      const prototype${i} = Struct${i}.prototype = (structs[${i}].class ?? Object).prototype;`;
   }
 }
 
@@ -471,13 +471,13 @@ export function compile(
   });
   const codecs = shapes.map((_, i) => `{ read: read${i}, write: write${i}, inRange: inRange${i} }`);
   const collections: CollectionCodec[] = [];
-  const { classes, references, structs } = compiler;
+  const { references, structs } = compiler;
   const tools = {
-    checkForeign, convert, unclamped, unlisted, sorted, fromText, toText, shapes, classes, collections, references,
+    checkForeign, convert, unclamped, unlisted, sorted, fromText, toText, shapes, collections, references,
     markStandIn, structs,
   };
   const all = link(`return ({ ${Object.keys(tools).join()} }) => {
-    ${[...classes.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}
+    ${[...structs.map((shape, i) => compiler.constructorOf(shape, i)), ...functions].join('\n')}
     return [${codecs.join()}]; };`)(misfit, hooks)(tools);
   const codecOf = (shape: Shape | undefined): Codec => all[indexes.get(shape)!]!;
   for (const shape of compiler.collections) {

@@ -5,6 +5,7 @@ import { isVendored } from '../runtime/vendored.ts';
 import { keepClosuresYoung } from './closures.ts';
 import { Edit } from './edit.ts';
 import { keepFieldsApart } from './fields.ts';
+import { keepFunctionsFast } from './names.ts';
 import { configure, type Output } from './output.ts';
 import { checkRefusals } from './refusals.ts';
 import { isCallOf, isName, keyOf, targetsOf, variablesOf } from './syntax.ts';
@@ -50,6 +51,7 @@ export async function wrap(out: Output, more?: (edit: Edit) => void): Promise<{ 
 
   const edit = new Edit(out);
   keepFieldsApart(out, edit);
+  keepFunctionsFast(out, edit);
   more?.(edit);
   guardAssignments(out, edit, own);
   keepClosuresYoung(edit, out.closures);

@@ -33,6 +33,7 @@ type LogConfig struct {
 	MaxBacklog int                             // bytes that wait for the disk, besides a snapshot; default 4 MiB
 	Create     func(path string) (File, error) // for tests of failing disks; default: the file system
 	Changed    func()                          // optional; called without locks when the Progress has changed
+	Batcher    *Batcher                        // optional; shared by Logs that get entries at the same time
 }
 
 // Progress says how far the disk has followed a Log, in the numbers that Start, Resume and Append return.
@@ -49,18 +50,22 @@ func (p Progress) Overdue(now time.Time) bool {
 	return !p.unsynced.IsZero() && now.Sub(p.unsynced) >= MaxUnsynced
 }
 
-// Log is an append-only file for callers that must not wait for the disk. One goroutine writes and another one syncs,
-// so that a sync does not delay writes. After an error, or if the backlog overflows, entries are dropped until the
-// caller begins again with Start or Resume. Its methods may be called from any goroutine.
+// Log is an append-only file for callers that must not wait for the disk. One goroutine at a time writes, and another
+// one syncs, so that a sync does not delay writes. After an error, or if the backlog overflows, entries are dropped
+// until the caller begins again with Start or Resume. Its methods may be called from any goroutine.
 type Log struct {
 	cfg LogConfig
 
-	toWrite, toSync chan struct{} // room for one
-	quit            chan struct{}
-	running         sync.WaitGroup
+	toSync  chan struct{} // room for one
+	quit    chan struct{}
+	running sync.WaitGroup // syncLoop, and writeBacklog from when it is scheduled
 
 	mu       sync.Mutex // guards the following
+	open     bool       // between Open and Close
+	writing  bool       // writeBacklog is scheduled or runs
+	slow     bool       // its last run took slowWrite
 	backlog  []byte
+	spare    []byte  // memory for the next backlog
 	opening  opening // of the file that backlog goes to
 	intact   bool    // no entry has been dropped since the last beginning
 	queued   uint64  // number of the last entry
@@ -96,13 +101,16 @@ func NewLog(cfg LogConfig) *Log {
 	if cfg.MaxBacklog == 0 {
 		cfg.MaxBacklog = 4 << 20
 	}
-	return &Log{cfg: cfg, toWrite: make(chan struct{}, 1), toSync: make(chan struct{}, 1), quit: make(chan struct{})}
+	return &Log{cfg: cfg, toSync: make(chan struct{}, 1), quit: make(chan struct{})}
 }
 
-// Open starts the goroutines, which Close ends. Without it, only Close writes.
+// Open begins to write and sync in the background, until Close. Without it, only Close writes.
 func (l *Log) Open() {
-	l.running.Go(l.writeLoop)
 	l.running.Go(l.syncLoop)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.open = true
+	l.scheduleLocked()
 }
 
 // Start begins a new file, which replaces the current one when it is synced. That is done at once. The snapshot must
@@ -119,7 +127,7 @@ func (l *Log) begin(how opening, data []byte) uint64 {
 	l.backlog, l.opening, l.intact, l.base, l.grown = append(l.backlog[:0], data...), how, true, len(data), 0
 	l.queued++
 	l.begun, l.urgent, l.failedAt = l.queued, l.queued, time.Now()
-	notify(l.toWrite)
+	l.scheduleLocked()
 	return l.queued
 }
 
@@ -136,7 +144,7 @@ func (l *Log) Append(data []byte, urgent bool) uint64 {
 	}
 	if l.intact {
 		l.backlog, l.grown = append(l.backlog, data...), l.grown+len(data)
-		notify(l.toWrite)
+		l.scheduleLocked()
 	} else {
 		l.progress.Failed = l.queued
 	}
@@ -201,26 +209,53 @@ func (l *Log) failLocked(err error) {
 	l.wakeLocked()
 }
 
-func (l *Log) writeLoop() {
-	var spare []byte
-	for {
-		select {
-		case <-l.toWrite:
-			if spare = l.write(spare); cap(spare) > maxSpare {
-				spare = nil
-			}
-		case <-l.quit:
-			return
-		}
+// scheduleLocked sees to it that the backlog is written.
+func (l *Log) scheduleLocked() {
+	if !l.open || l.writing || len(l.backlog) == 0 && l.opening == alreadyOpen {
+		return
+	}
+	l.writing = true
+	l.running.Add(1)
+	if l.cfg.Batcher == nil || l.slow {
+		go l.writeBacklog(false)
+	} else {
+		l.cfg.Batcher.add(l)
 	}
 }
 
-// write writes the backlog, and returns its buffer in exchange for spare.
-func (l *Log) write(spare []byte) []byte {
+// writeBacklog does the write that has been scheduled. batched says that other Logs wait for it.
+func (l *Log) writeBacklog(batched bool) {
+	began := time.Now()
 	l.mu.Lock()
-	data, how, number := l.backlog, l.opening, l.queued
-	l.backlog, l.opening = spare[:0], alreadyOpen
+	if batched && l.opening != alreadyOpen { // a change of the file waits for syncs
+		l.mu.Unlock()
+		go l.writeBacklog(false)
+		return
+	}
+	data, how, number := l.takeLocked()
 	l.mu.Unlock()
+	l.write(data, how, number)
+
+	defer l.running.Done()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if cap(data) <= maxSpare {
+		l.spare = data[:0]
+	}
+	l.writing, l.slow = false, time.Since(began) >= slowWrite
+	l.scheduleLocked()
+}
+
+// takeLocked empties the backlog, and returns the arguments of write.
+func (l *Log) takeLocked() (data []byte, how opening, number uint64) {
+	data, how = l.backlog, l.opening
+	l.backlog, l.spare = l.spare, nil
+	l.opening = alreadyOpen
+	return data, how, l.queued
+}
+
+// write writes the entries up to a number.
+func (l *Log) write(data []byte, how opening, number uint64) {
 	var err error
 	switch {
 	case how != alreadyOpen:
@@ -228,7 +263,7 @@ func (l *Log) write(spare []byte) []byte {
 	case len(data) > 0:
 		_, err = l.file.Write(data)
 	default:
-		return data
+		return
 	}
 	l.mu.Lock()
 	if err != nil {
@@ -244,7 +279,6 @@ func (l *Log) write(spare []byte) []byte {
 	}
 	l.mu.Unlock()
 	l.cfg.Changed()
-	return data
 }
 
 // replace switches to another file.
@@ -333,10 +367,16 @@ func (l *Log) commitLocked() error {
 // Close ends the Log, and is called once. With flush it first writes and syncs the backlog, and returns why that
 // failed.
 func (l *Log) Close(flush bool) error {
+	l.mu.Lock()
+	l.open = false
+	l.mu.Unlock()
 	close(l.quit)
 	l.running.Wait()
 	if flush {
-		l.write(nil)
+		l.mu.Lock()
+		data, how, number := l.takeLocked()
+		l.mu.Unlock()
+		l.write(data, how, number)
 		l.sync()
 	}
 	l.fileMu.Lock()

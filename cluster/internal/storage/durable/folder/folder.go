@@ -60,6 +60,7 @@ type Store struct {
 	end      context.CancelFunc
 	restored chan struct{} // closed when the files of the earlier process have been read
 
+	batcher   disk.Batcher // of the files of running matches
 	histories historyLocks
 	inexact   sync.Map // has the names of the games whose replay has differed in spite of Def.Exact
 

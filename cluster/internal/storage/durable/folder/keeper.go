@@ -71,7 +71,7 @@ func (s *Store) newKeeper(cfg *loop.Config, o host.Origin, path string) *keeper 
 		described: matchfile.Description{Status: matchfile.Marker, Spec: o.Spec, Key: o.Key},
 		stored:    make(chan struct{}), done: make(chan struct{}),
 	}
-	k.stream = disk.NewLog(disk.LogConfig{Path: path, Create: s.cfg.Create, Changed: k.diskChanged})
+	k.stream = disk.NewLog(disk.LogConfig{Path: path, Create: s.cfg.Create, Changed: k.diskChanged, Batcher: &s.batcher})
 	return k
 }
 

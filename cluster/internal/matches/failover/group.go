@@ -138,6 +138,7 @@ func (g *group) end() {
 // read looks at all events.
 func (g *group) read() {
 	events, tick := g.inbox.take(g.spare)
+	g.spare = nil // the inbox has it, also if the copy hangs and this call never ends
 	g.noteCaughtUp(g.now())
 	if tick != 0 {
 		g.handle(g.now(), &event{kind: eventTick, tick: tick})

@@ -104,3 +104,31 @@ func TestTicksDoNotOvertakeOtherWork(t *testing.T) {
 		})
 	}
 }
+
+// After a copy has hung, another goroutine continues with the group. What arrives while it reads must not be lost.
+func TestNoEventIsLostAfterAbandonedRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := waitingOwner(t)
+		readUntilDump := func() chan string {
+			dump := make(chan string)
+			g.inbox.put(event{kind: eventDump, dump: dump})
+			go func() {
+				defer func() { _ = recover() }() // of the abandoned one, which must not continue
+				g.read()
+			}()
+			synctest.Wait()
+			return dump
+		}
+		<-readUntilDump() // leaves memory for further events
+		synctest.Wait()
+		abandoned := readUntilDump()
+		reading := readUntilDump()
+		g.inbox.put(event{kind: eventLate})
+		<-reading
+		synctest.Wait()
+		if events, _ := g.inbox.take(nil); len(events) != 1 || events[0].kind != eventLate {
+			t.Errorf("the inbox has %+v", events)
+		}
+		close(abandoned)
+	})
+}

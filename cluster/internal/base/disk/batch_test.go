@@ -141,7 +141,8 @@ func TestBadFilesHardlyDelayOthers(t *testing.T) {
 
 				time.Sleep(11 * time.Second)
 				for _, l := range bad {
-					if p := l.Progress(); name != "failing" {
+					p := l.Progress()
+					if name != "failing" {
 						l.want(t, strings.Repeat("b", ticks))
 					} else if !errors.Is(p.Err, syscall.EIO) || p.Written != 0 || p.Failed != ticks {
 						t.Errorf("a file that fails has the progress %+v", p)

@@ -18,7 +18,9 @@ export type {
 } from './client/progress.js';
 export type { QueueOptions, QueueStatus, ReadyCheck } from './client/queue.js';
 export type { RegionLatency } from './client/regions.js';
-export type { JoinCodeOptions, OwnMatch, OwnResult, Room, RoomOptions, RoomPage } from './client/rooms.js';
+export type {
+  FollowOptions, JoinCodeOptions, OwnMatch, OwnResult, Room, RoomOptions, RoomPage, RoomQuery, SeatOptions,
+} from './client/rooms.js';
 export { Backoff, type BackoffOptions } from './client/backoff.js';
 export { FrameError, type Row } from './client/channel.js';
 export { Client, connect } from './client/client.js';
@@ -32,7 +34,7 @@ export type { Store } from './client/keep.js';
 export type { Field, Kind } from './client/kinds.js';
 export { describeWait, type WaitOptions } from './client/line.js';
 export { local, preloadLocal } from './client/local.js';
-export type { LocalMatch, LocalOptions, LocalPlayer, LocalTrouble } from './client/local.js';
+export type { LocalMatch, LocalOptions, LocalPlayer, LocalTrouble, LocalVisitor } from './client/local.js';
 export { hasServer } from './client/portal.js';
 export type { Controls, GameMessage, Member, Viewpoint, Welcome } from './client/messages.js';
 export { fetchMap, quickplay, route, type QuickplayOptions, type Ticket } from './client/quickplay.js';

@@ -3,7 +3,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import {
   type AnyGame, bind, Client, connect, type GameTypes, type Member, type Options, type OwnMatch, type Place,
-  type Server, ServerError, type Status, type TypedMatch,
+  type RoomPage, type RoomQuery, type Server, ServerError, type Status, type TypedMatch,
 } from './index.js';
 
 /** What useMatch returns. */
@@ -199,6 +199,20 @@ export function useHeldSeats(server: Server): readonly OwnMatch[] {
     };
   }, [server]);
   return seats;
+}
+
+/**
+ * Follows a page of the public rooms while the component is mounted; see Server.followRooms. It is undefined until the
+ * server has answered the present query, which may be a new object in each render.
+ */
+export function useRooms<L = unknown, S = unknown>(
+  server: Server,
+  query: Omit<RoomQuery<L, S>, 'signal'> = {},
+): RoomPage<L, S> | undefined {
+  const [found, setFound] = useState<{ server: Server; key: string; page: RoomPage<L, S> }>();
+  const key = JSON.stringify(query, (_, value: unknown) => (typeof value === 'bigint' ? `${value}` : value));
+  useEffect(() => server.followRooms<L, S>(query, (page) => setFound({ server, key, page })), [server, key]);
+  return found?.server === server && found.key === key ? found.page : undefined;
 }
 
 /** Calls the latest handler for each message of a type, once each. */

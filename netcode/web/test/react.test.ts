@@ -5,7 +5,7 @@ import { act, createElement, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { rowHash } from '../src/client/channel.js';
 import { type AnyGame, type Client, type Options, Server } from '../src/index.js';
-import { type MatchHandle, useHeldSeats, useMatch, useMessage, useRoster } from '../src/react.js';
+import { type MatchHandle, useHeldSeats, useMatch, useMessage, useRooms, useRoster } from '../src/react.js';
 import { bye, frame, messages, roster, rosterChanges, tables, welcome } from './frames.js';
 import { FakeSocket } from './rig.js';
 
@@ -144,6 +144,29 @@ test('lists the held seats once the server answers, and until they are gone', as
   }
   assert.equal(matches.mock.callCount(), 2);
   await act(async () => root.unmount());
+});
+
+test('follows the rooms of the latest query, until it is unmounted', async () => {
+  let requests = 0;
+  const fetch = async (url: string) => {
+    requests++;
+    return Response.json({ rooms: [{ listing: JSON.parse(new URL(url).searchParams.get('listing')!) }] });
+  };
+  const server = new Server('http://one', { fetch });
+  const shown: string[] = [];
+  function Browser({ phase }: { phase: string }) {
+    const page = useRooms<{ phase: string }>(server, { listing: { phase } });
+    shown.push(`${phase}: ${page?.rooms[0]?.listing?.phase}`);
+    return null;
+  }
+  const root = createRoot({ ...quiet, nodeType: 1, tagName: 'DIV', ownerDocument: page } as unknown as Element);
+  for (const phase of ['lobby', 'lobby', 'play']) {
+    await act(async () => root.render(createElement(StrictMode, null, createElement(Browser, { phase }))));
+    while (shown.at(-1) !== `${phase}: ${phase}`) await act(() => new Promise(setImmediate));
+  }
+  await act(async () => root.unmount());
+  assert.deepEqual([...new Set(shown)], ['lobby: undefined', 'lobby: lobby', 'play: undefined', 'play: play']);
+  assert.equal(requests, 2);
 });
 
 test('takes the client of a replay, and closes it on unmount', async () => {

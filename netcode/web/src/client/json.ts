@@ -32,6 +32,16 @@ export function stringify(value: unknown, onNotFinite?: (name: string, number: n
   return replaceNumbers(json, () => literals[next++]!);
 }
 
+/** Returns undefined for an object without members, so that a request leaves it out. */
+export const unlessEmpty = <T>(value: T): T | undefined => (value && stringify(value) !== '{}' ? value : undefined);
+
+/** Returns a hash (FNV-1a) of a value's JSON, which tells values apart without revealing them. */
+export function fingerprint(value: unknown): number {
+  let hash = 0x811c9dc5;
+  for (const char of stringify(unlessEmpty(value) ?? null)) hash = Math.imul(hash ^ char.codePointAt(0)!, 0x01000193);
+  return hash;
+}
+
 /** Parses JSON, with bigints where the shape says. */
 export function parse(json: string, shape: Bigints | undefined): unknown {
   const value: unknown = JSON.parse(json);

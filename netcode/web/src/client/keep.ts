@@ -47,6 +47,8 @@ export interface Seat {
   readonly region?: string | undefined;
   /** The game and the match's name that the page has asked for, if it asked for a name. */
   readonly named?: string | undefined;
+  /** The fingerprint of the settings that the page has asked for; absent unless quickplay has led here. */
+  readonly settings?: number | undefined;
   /** The player's name that the page has last asked for, or ''; absent if they cannot change it on this seat. */
   readonly name?: string | undefined;
   /** The match that the page has entered, if transfers have led from there to this seat. */

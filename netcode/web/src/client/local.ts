@@ -43,6 +43,12 @@ export interface LocalPlayer {
   readonly team?: number;
 }
 
+/** A player who asks for a seat. */
+export interface LocalVisitor extends LocalPlayer {
+  /** See SeatOptions.options. */
+  readonly options?: object | undefined;
+}
+
 /** A match that runs in this browser. */
 export interface LocalMatch {
   /** Whether it is the stored match. */
@@ -52,7 +58,7 @@ export interface LocalMatch {
   /** The part of the match that never changes, as fetchMap returns it. */
   readonly map: unknown;
   /** Returns a place for connect: the player's seat, or a new one. */
-  enter(player?: LocalPlayer): Promise<Place>;
+  enter(player?: LocalVisitor): Promise<Place>;
   /** Pauses the match, or lets it go on. It is also paused while the tab is hidden, or nobody is connected. */
   pause(on: boolean): void;
   /** Stores the match, and ends it and its clients. The next call of local continues it. */

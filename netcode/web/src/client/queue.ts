@@ -49,6 +49,8 @@ export interface QueueStatus {
 export interface QueueOptions {
   /** Name to show. */
   name?: string;
+  /** See SeatOptions.options. They are sent once the match is found, so an error in them shows only then. */
+  options?: object | undefined;
   /** Code of a room that the player is in. Each of its players must call queue with it. */
   party?: string | undefined;
   /** Round-trip time to each region, ms; by default it is measured, see Server.region. */

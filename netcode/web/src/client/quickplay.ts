@@ -1,6 +1,7 @@
 // HTTP calls of the player listener, for pages that keep guest and seat themselves. Server does that for them.
 
 import { call, find, post, stating } from './http.js';
+import { unlessEmpty } from './json.js';
 import { waitInLine, type WaitOptions } from './line.js';
 import { isType } from './reach.js';
 
@@ -21,6 +22,10 @@ export interface QuickplayOptions extends WaitOptions {
   token?: string;
   /** Name to show, if the server lets guests choose. */
   name?: string;
+  /** See SeatOptions.options. */
+  options?: object | undefined;
+  /** See PlayOptions.settings. */
+  settings?: unknown;
   /** The version of the game that this page was built for; see ServerOptions. */
   clientVersion?: number;
 }
@@ -28,10 +33,11 @@ export interface QuickplayOptions extends WaitOptions {
 /** Asks a server (its base URL) for a place in any match, and waits in line if it is full. Throws a ServerError. */
 export async function quickplay(base: string | URL, o: QuickplayOptions = {}): Promise<Ticket> {
   const { game, name, token, clientVersion, signal } = o;
+  const body = { game, name, options: unlessEmpty(o.options), settings: unlessEmpty(o.settings) };
   type Answer = { match_id: string; url: string; token: string };
   const request = (query: string, repeat?: AbortSignal, guest = token) => {
     const path = stating(`v1/quickplay?${query}`, clientVersion);
-    return post<Answer>(fetch, base, path, { game, name }, { token: guest, signal: repeat ?? signal, once: !!repeat });
+    return post<Answer>(fetch, base, path, body, { token: guest, signal: repeat ?? signal, once: !!repeat });
   };
   const t = await waitInLine(request, o);
   return { url: t.url, token: t.token, matchId: t.match_id, ...(clientVersion && { clientVersion }) };

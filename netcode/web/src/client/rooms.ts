@@ -1,12 +1,25 @@
 // Rooms, and the player's own matches.
 
+import type { ServerError } from './http.js';
+import { stringify, unlessEmpty } from './json.js';
 import type { WaitOptions } from './line.js';
+import { type PageOptions, query } from './progress.js';
 
-export interface RoomOptions extends WaitOptions {
+/** What a player brings to any match. */
+export interface SeatOptions extends WaitOptions {
+  /** Name to show. */
+  name?: string;
+  /**
+   * The player's options, of the type that the game declares, such as a character or a room's password. They have up
+   * to 256 bytes as JSON. A player who returns to a held seat keeps the first ones. The client holds them in memory
+   * only, so pass them again after a reload.
+   */
+  options?: object | undefined;
+}
+
+export interface RoomOptions extends SeatOptions {
   /** Which game; the server's first by default. */
   game?: string;
-  /** The player's name. */
-  name?: string;
   /** Whether the room shows in Server.rooms. */
   public?: boolean;
   /** At most the game's own number, which is the default. */
@@ -15,28 +28,50 @@ export interface RoomOptions extends WaitOptions {
   settings?: unknown;
 }
 
-export interface JoinCodeOptions extends WaitOptions {
+export interface JoinCodeOptions extends SeatOptions {
   /** A room's code or invite link, as the player typed or pasted it. */
   code: string;
-  /** Name to show. */
-  name?: string;
+}
+
+/** Selects a page of the public rooms. L is the type of the game's listing, and S that of its public settings. */
+export interface RoomQuery<L = unknown, S = unknown> extends PageOptions {
+  /** All games by default. */
+  game?: string;
+  /** Keeps the rooms whose listing has these values, such as { phase: 'lobby' }. */
+  listing?: Partial<NoInfer<L>> | undefined;
+  /** Keeps the rooms whose public settings have these values. */
+  settings?: Partial<NoInfer<S>> | undefined;
+}
+
+export interface FollowOptions<L = unknown, S = unknown> extends RoomQuery<L, S> {
+  /** Is told of each failed request. The next page is then reported even if it is unchanged. */
+  onError?: (error: ServerError) => void;
+}
+
+/** The path of a page of the list. */
+export function roomsPath<L, S>({ game, after, limit, listing, settings }: RoomQuery<L, S>): string {
+  const json = (filter: unknown) => (unlessEmpty(filter) ? stringify(filter) : undefined);
+  return `v1/rooms${query({ game, after, limit, listing: json(listing), settings: json(settings) })}`;
 }
 
 /** A public room with a free seat. */
-export interface Room {
+export interface Room<L = unknown, S = unknown> {
   readonly code: string;
   readonly game: string;
   /** Name of the player who has been there longest: show it as text, never as HTML. */
   readonly host: string;
   readonly players: number;
   readonly seats: number;
-  readonly settings?: unknown;
+  /** The settings that are shown to all; absent if there are none, or more than 256 bytes. */
+  readonly settings?: S;
+  /** What the game's function listing has returned; absent if it has none. */
+  readonly listing?: L;
   /** Absent if the room's node has none. */
   readonly region?: string;
 }
 
-export interface RoomPage {
-  readonly rooms: readonly Room[];
+export interface RoomPage<L = unknown, S = unknown> {
+  readonly rooms: readonly Room<L, S>[];
   /** Absent after the last page. */
   readonly next?: string;
 }

@@ -5,26 +5,27 @@ import { SINGLE_URL } from './attempt.js';
 import type { Account, Features, SignInOptions, SignInResult } from './account.js';
 import { Client, type Replaying } from './client.js';
 import { isPlayed } from './entry.js';
+import { poll } from './follow.js';
 import {
   type Call, call, type Fields, find, isCrowded, isForeign, pause, PENDING, post, readJson, ServerError, stating,
   unlessAborted, withQuery,
 } from './http.js';
 import { type Fallback, fallbackFrom, invitation, linkTo } from './invite.js';
-import { stringify } from './json.js';
+import { fingerprint, stringify, unlessEmpty } from './json.js';
 import { browser, type Guest, Kept, type Seat, type Spot, type Store, tab } from './keep.js';
-import { type LineToken, waitInLine, type WaitOptions } from './line.js';
+import { type LineToken, waitInLine } from './line.js';
 import { issuedBy, nodesOf, noteNodes } from './nodes.js';
 import { portalVersion, serverAt } from './portal.js';
 import {
-  type Board, type BoardOptions, type PageOptions, type Profile, query, type RatingChange, readBoard, readProfile,
-  type ReportOptions,
+  type Board, type BoardOptions, type Profile, query, type RatingChange, readBoard, readProfile, type ReportOptions,
 } from './progress.js';
 import { patiently, type QueueOptions, waitInQueue } from './queue.js';
 import { type Fetch, hint } from './reach.js';
 import { type RegionLatency, RegionMeter } from './regions.js';
 import type { ReplayLink, ReplayOptions } from './replay.js';
 import {
-  type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, readListed, type RoomOptions, type RoomPage,
+  type FollowOptions, type JoinCodeOptions, type Listed, type OwnMatch, type OwnResult, readListed, type RoomOptions,
+  type RoomPage, type RoomQuery, roomsPath, type SeatOptions,
 } from './rooms.js';
 import { ReplaySource } from './segments.js';
 
@@ -62,11 +63,14 @@ export interface ServerOptions {
   fetch?: Fetch;
 }
 
-export interface PlayOptions extends WaitOptions {
+export interface PlayOptions extends SeatOptions {
   /** Which game; the server's first by default. */
   game?: string;
-  /** Name to show. */
-  name?: string;
+  /**
+   * Quickplay leads to a match with these settings, in a game with Def.QuickplaySettings. They are sent as JSON, and
+   * the game's Def.Room must accept them. A match that is entered by its name has its own.
+   */
+  settings?: unknown;
 }
 
 export interface EnterOptions extends PlayOptions {
@@ -81,11 +85,9 @@ export interface EnterOptions extends PlayOptions {
   rejoin?: readonly string[];
 }
 
-export interface JoinOptions extends WaitOptions {
+export interface JoinOptions extends SeatOptions {
   /** Id of the match. */
   match: string;
-  /** Name to show. */
-  name?: string;
 }
 
 /** A place in a match, for connect. */
@@ -112,9 +114,12 @@ export interface Place extends Options {
 }
 
 /** The options of a call for a place, with a signal that the next such call aborts. */
-interface Turn extends Omit<PlayOptions, 'game'> {
+interface Turn extends SeatOptions {
   superseded?: AbortSignal;
 }
+
+/** What a seat remembers of the call that has led to it. */
+type Way = Pick<Seat, 'named' | 'settings'>;
 
 /** A call for a place, and the one that has ended its wait. Equal calls have equal keys. */
 interface Placing {
@@ -221,16 +226,18 @@ export class Server {
    * missed the end is led to the result, once. Place.fallback says why it has skipped an invitation. Calls at the same
    * time, as in React's StrictMode, get the same guest and seat. With matchName, it leads to the match of that name. A
    * seat that transfers have led to counts as one in the match where they began, but not for a name while a client of
-   * this page plays on it.
+   * this page plays on it. A seat from quickplay counts only with the same settings.
    *
    * In a game with Def.Renames, a name renames a player who has a seat. A client that plays on it need not reconnect.
    */
   enter(o: EnterOptions = {}): Promise<Place> {
-    return this.inOrder(o, (turn) => this.choose(turn), ['enter', o.game, o.name, o.matchName, o.existing, o.rejoin]);
+    const key = ['enter', o.game, o.name, o.matchName, o.existing, o.rejoin, o.settings];
+    return this.inOrder(o, (turn) => this.choose(turn), key);
   }
 
   /** Settles like a call, but not before the earlier ones. So a page that uses each place ends up in the last. */
-  private inOrder<T, O extends WaitOptions>(o: O, start: (turn: O & Turn) => Promise<T>, key?: unknown): Promise<T> {
+  private inOrder<T, O extends SeatOptions>(o: O, start: (turn: O & Turn) => Promise<T>, what?: unknown): Promise<T> {
+    const key = what && [what, o.options];
     const earlier = this.lastCall?.stop.signal.aborted ? undefined : this.lastCall;
     const own: Placing = (this.lastCall = { stop: new AbortController() });
     earlier?.stop.abort();
@@ -253,17 +260,19 @@ export class Server {
       const named = stringify([game ?? '', matchName]);
       const back = seat?.named === named && !isPlayed(seat) ? await this.back(o, undefined) : undefined;
       const body = { game, match_name: matchName, name, existing };
-      return { ...(back ?? (await this.held(o)) ?? (await this.ask('v1/enter', body, o, named))), matchName };
+      return { ...(back ?? (await this.held(o)) ?? (await this.ask('v1/enter', body, o, { named }))), matchName };
     }
     const invited = invitation();
     const backFirst = !invited || invited === seat?.match || invited === seat?.origin?.match;
+    const fits = seat?.settings === undefined || seat.settings === fingerprint(o.settings);
+    const backToGame = () => (fits ? this.back(o, game) : undefined);
     let fallback: Fallback | undefined;
     const place =
-      (backFirst ? await this.back(o, invited ? undefined : o.game) : undefined) ??
+      (backFirst ? await (invited ? this.back(o, undefined) : backToGame()) : undefined) ??
       (await this.invitedTo(invited, o, (why) => (fallback = why))) ??
-      (backFirst ? undefined : await this.back(o, o.game)) ??
+      (backFirst ? undefined : await backToGame()) ??
       (await this.held(o)) ??
-      (await this.ask('v1/quickplay', { game, name }, o));
+      (await this.anyMatch(o));
     return fallback ? { ...place, fallback } : place;
   }
 
@@ -280,7 +289,8 @@ export class Server {
       if (matches.some((m) => m.match_id === preferred)) break;
       for (const seat of rejoin.flatMap((game) => matches.filter((m) => m.game === game))) {
         const body = { match_id: seat.match_id, name };
-        const place = await this.ask('v1/join', body, { name, signal }).catch(unlessGone); // a seat needs no line
+        const options = seat.game === o.game ? o.options : undefined; // another game declares other ones
+        const place = await this.ask('v1/join', body, { name, options, signal }).catch(unlessGone); // without a line
         if (place) return place;
       }
       if (!partial || --left === 0) break;
@@ -296,11 +306,12 @@ export class Server {
     if (!seat) return undefined;
     if (game && ![seat, seat.origin].some((s) => s && (s.game ?? game) === game)) return undefined;
     const guest = this.signedIn.get() ?? this.guest.get();
-    if (!guest || !this.isPlayer(seat.player)) return this.stored(); // the game's own handler has named the player
+    if (!guest || !this.isPlayer(seat.player)) return this.stored(o); // the game's own handler has named the player
+    const options = optionsFor(seat, o);
     const isNewName = !!name && seat.name !== undefined && name !== seat.name;
     let a: Answer;
     try {
-      const fields = { match_id: seat.match, name };
+      const fields = { match_id: seat.match, name, options };
       const path = stating(seat.spectator ? 'v1/watch' : 'v1/join', this.clientVersion);
       a = await post<Answer>(this.fetcher, this.base, path, fields, { token: guest.token, signal, about: seat.match });
     } catch (err) {
@@ -310,7 +321,7 @@ export class Server {
       const isSeatGone = () => this.matches().then((all) => !all.some((m) => m.match === seat.match), () => false);
       const shutOut = [...SHUT_OUT, 'match-full'].includes(type) || (type === 'refused' && (await isSeatGone()));
       if (!shutOut) {
-        const place = await this.stored();
+        const place = await this.stored(o);
         return place && isNewName ? { ...place, nameRefused: (err as Error).message } : place;
       }
       this.seat.set(undefined);
@@ -322,7 +333,8 @@ export class Server {
     // The first token may have the team and claims that a handler gave; renew gets another one if it has expired.
     // One without a handler has the old name, which would come back if the seat has expired.
     const renamed = isNewName && { name, token: a.token };
-    return elsewhere ?? this.place({ ...seat, ...renamed, url: a.url, stableId: a.stable_id, region: a.region });
+    const updated = { ...seat, ...renamed, url: a.url, stableId: a.stable_id, region: a.region };
+    return elsewhere ?? this.place(updated, options);
   }
 
   /** The tab's seat, unless somebody else has signed in or out since, also in another tab. */
@@ -355,10 +367,14 @@ export class Server {
     return !!id && (id === (account ?? this.guest.get())?.id || id === account?.guest);
   }
 
-  /** A place in a match that has room, or in a new one. */
+  /** A place in a match that has room and the same settings, or in a new one. */
   quickplay(o: PlayOptions = {}): Promise<Place> {
-    const body = { game: o.game, name: o.name };
-    return this.inOrder(o, (turn) => this.ask('v1/quickplay', body, turn), ['quickplay', body]);
+    return this.inOrder(o, (turn) => this.anyMatch(turn), ['quickplay', o.game, o.name, o.settings]);
+  }
+
+  private anyMatch(o: PlayOptions & Turn): Promise<Place> {
+    const body = { game: o.game, name: o.name, settings: unlessEmpty(o.settings) };
+    return this.ask('v1/quickplay', body, o, { settings: fingerprint(o.settings) });
   }
 
   /**
@@ -384,9 +400,26 @@ export class Server {
     return this.inOrder(o, (turn) => this.ask('v1/rooms', body, turn), ['room', body]);
   }
 
-  /** A page of the public rooms that have a free seat. */
-  rooms(o: PageOptions & { game?: string } = {}): Promise<RoomPage> {
-    return this.read(`v1/rooms${query({ game: o.game, after: o.after, limit: o.limit })}`, o.signal);
+  /**
+   * A page of the public rooms that have a free seat. Name the types of the game's listing and of its public settings
+   * to have them checked: rooms<Listing>({ listing: { phase: 'lobby' } }).
+   */
+  rooms<L = unknown, S = unknown>(o: RoomQuery<L, S> = {}): Promise<RoomPage<L, S>> {
+    return this.read(roomsPath(o), o.signal);
+  }
+
+  /**
+   * Calls onChange with a page as rooms returns it, at first and within four seconds of each change. It polls, goes on
+   * after failures, and rests while the tab is hidden. The function that it returns stops it, as does the signal.
+   */
+  followRooms<L = unknown, S = unknown>(o: FollowOptions<L, S>, onChange: (page: RoomPage<L, S>) => void): () => void {
+    const path = roomsPath(o);
+    const load = (signal: AbortSignal): Promise<RoomPage<L, S>> => {
+      const c = { signal, once: true };
+      // Without a guest's token, polling leaves the rate limit of the address's players to those who want a seat.
+      return this.signedIn.get() ? this.asPlayer(path, c) : this.json(path, c);
+    };
+    return poll(load, onChange, o);
   }
 
   /**
@@ -431,7 +464,12 @@ export class Server {
     this.waits.add(leave);
     try {
       const { place, role, choices } = await waitInQueue<Answer>(request, queue, o, stop, forget, this.line);
-      return { ...this.fresh(place!), ...(role && { role }), ...(choices && { choices }) };
+      const options = unlessEmpty(o.options);
+      const seated = this.fresh(place!, undefined, undefined, options);
+      // A ticket has no options, so they follow by join. The ticket's place stays, for the team and claims in it.
+      const c = { body: { match_id: seated.matchId, options }, signal: stop.signal, about: seated.matchId };
+      if (options) await patiently(() => this.asPlayer('v1/join', c), stop.signal);
+      return { ...seated, ...(role && { role }), ...(choices && { choices }) };
     } finally {
       o.signal?.removeEventListener('abort', abort);
       this.waits.delete(leave);
@@ -566,7 +604,7 @@ export class Server {
    * A place from a handler of the game's own (Config.Handler), which answers a POST to this path with what Node.Place returned. The same player asks
    * every time, so that they have the same seat after a reload.
    */
-  from(path: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place> {
+  from(path: string, o: Omit<SeatOptions, 'options'> = {}): Promise<Place> {
     return this.inOrder(o, (turn) => this.ask(path, { name: o.name }, turn));
   }
 
@@ -574,7 +612,7 @@ export class Server {
    * Calls a route of the game's own (Config.Handler) as the player, who is a new guest if need be: with POST if there
    * is a body, else with GET. Body and result are JSON; the result of an empty response is undefined.
    */
-  fetch<T = unknown>(path: string, body?: object, o: Omit<PlayOptions, 'game'> = {}): Promise<T> {
+  fetch<T = unknown>(path: string, body?: object, o: Omit<SeatOptions, 'options'> = {}): Promise<T> {
     const relative = `./${path.replace(/^\/+/, '')}`; // the token must not reach another host
     return this.asPlayer(relative, { ...(body && { body }), signal: o.signal, own: true }, o.name);
   }
@@ -584,7 +622,7 @@ export class Server {
    * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once. To
    * learn the reason, pass the result of invitation to join, which throws it.
    */
-  joinLink(href?: string, o: Omit<PlayOptions, 'game'> = {}): Promise<Place | undefined> {
+  joinLink(href?: string, o: SeatOptions = {}): Promise<Place | undefined> {
     const match = invitation(href);
     return this.inOrder(o, (turn) => this.invitedTo(match, turn), ['link', match, o.name]);
   }
@@ -599,21 +637,25 @@ export class Server {
     });
   }
 
-  /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
-  resume(): Promise<Place | undefined> {
-    return this.inOrder({}, () => this.stored());
+  /**
+   * The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over.
+   * The options are sent only if the seat and its token have expired, so that the client has to join again.
+   */
+  resume(o: Pick<SeatOptions, 'options'> = {}): Promise<Place | undefined> {
+    return this.inOrder({}, () => this.stored(o));
   }
 
-  private async stored(): Promise<Place | undefined> {
+  private async stored(o: SeatOptions): Promise<Place | undefined> {
     const seat = this.recentSeat();
     if (!seat) return undefined;
+    const options = optionsFor(seat, o);
     try {
       const url = await this.route(seat.match).catch(unlessOver);
-      if (url) return this.place({ ...seat, url });
+      if (url) return this.place({ ...seat, url }, options);
       this.seat.set(undefined);
       return undefined;
     } catch {
-      return this.place(seat); // it may be there still
+      return this.place(seat, options); // it may be there still
     }
   }
 
@@ -624,12 +666,13 @@ export class Server {
   }
 
   /** Asks for a place as the player whom this browser knows, or as a new guest. */
-  private async ask(path: string, body: Fields, o: Turn, named?: string): Promise<Place> {
+  private async ask(path: string, body: Fields, o: Turn, way?: Way): Promise<Place> {
     const { name, signal } = o;
     signal?.throwIfAborted();
-    const fields = Object.fromEntries(Object.entries(body).filter(([, v]) => v));
+    const options = unlessEmpty(o.options);
+    const fields = Object.fromEntries(Object.entries({ ...body, options }).filter(([, v]) => v));
     const waits = BY_LATENCY.includes(path) || (path.startsWith('v1/join') && !!o.onStatus);
-    const key = stringify([path, body, this.region, waits]);
+    const key = stringify([path, fields, this.region, waits]);
     const request = (search = '', repeat?: AbortSignal) => {
       const about = (fields['match_id'] ?? fields['code']) as string | undefined;
       const c = { body: fields, signal: repeat, once: !!repeat, about };
@@ -637,7 +680,7 @@ export class Server {
       // The first request is shared, so one caller's signal must not cancel it.
       return repeat ? send() : unlessAborted(this.guest.once(key, send), signal);
     };
-    return this.fresh(await (waits ? waitInLine(request, o, o.superseded, this.line) : request()), named, name);
+    return this.fresh(await (waits ? waitInLine(request, o, o.superseded, this.line) : request()), way, name, options);
   }
 
   /** Like asPlayer, but it adds the latencies if the call takes them and has none. Once stopped, it is not repeated. */
@@ -651,12 +694,13 @@ export class Server {
     return this.meter.nearby(request, this.region, canMeasure, path, stopped ?? c.signal);
   }
 
-  private fresh(a: Answer, named?: string, name?: string): Place {
+  private fresh(a: Answer, way?: Way, name?: string, options?: object): Place {
     const { url, token, code, region } = a;
     const renames = a.renames && { name: name ?? '' };
-    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, named, ...renames };
+    const seat = { match: a.match_id, url, token, player: a.player_id, code, region, ...way, ...renames };
     const owner = this.playerId();
-    return this.place({ ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() });
+    const begun = { ...seat, owner, stableId: a.stable_id, spectator: a.spectator, resume: '', at: Date.now() };
+    return this.place(begun, options);
   }
 
   /** Makes a call as the account or guest whom this browser knows, or as a new guest. */
@@ -715,7 +759,8 @@ export class Server {
     if (a.guest_token && guest?.token === used) this.guest.set({ id: guest.id, token: a.guest_token });
   }
 
-  private place(seat: Seat): Place {
+  /** The options are for joining again. They may have a password, so they stay out of the seat, which is stored. */
+  private place(seat: Seat, options?: object): Place {
     const { match, url, token, resume } = seat;
     const stableId = seat.stableId || seat.player;
     let entering = !resume && !seat.spectator;
@@ -732,7 +777,7 @@ export class Server {
       ...(seat.region && { region: seat.region }),
       ...(this.clientVersion && { clientVersion: this.clientVersion }),
       locate: () => this.route(match),
-      renew: () => this.renew(seat),
+      renew: () => this.renew(seat, options),
       follow: (to) => this.follow(seat, to),
       keep: (newest, game) => {
         // Until the player is in, the place in line may be needed again. Later, it may be one for their next match.
@@ -745,8 +790,8 @@ export class Server {
   }
 
   /** Another place in the same match. If the player was transferred meanwhile, only entering again leads there. */
-  private async renew({ match, spectator }: Seat): Promise<Place> {
-    const place = await this.ask(spectator ? 'v1/watch' : 'v1/join?ended=true', { match_id: match }, {});
+  private async renew({ match, spectator }: Seat, options: object | undefined): Promise<Place> {
+    const place = await this.ask(spectator ? 'v1/watch' : 'v1/join?ended=true', { match_id: match }, { options });
     if (place.matchId !== match) throw new ServerError('you have moved to another match', 409, '', 0);
     return place;
   }
@@ -760,6 +805,11 @@ export class Server {
     this.seat.set(seat);
     return this.place(seat);
   }
+}
+
+/** A seat that a transfer has led to takes no options: it may be in a game that declares other ones. */
+function optionsFor(seat: Seat, o: SeatOptions): object | undefined {
+  return seat.origin ? undefined : unlessEmpty(o.options);
 }
 
 /** Passes every error on but that a match is unknown or will not take the player. */

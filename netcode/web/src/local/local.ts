@@ -1,7 +1,8 @@
 // The page's side of a local match, which is overtime-local.js. It shares only public names with the client's bundle.
 
 import { guarded } from '../client/emitter.js';
-import type { LocalMatch, LocalOptions, LocalPlayer } from '../client/local.js';
+import { stringify, unlessEmpty } from '../client/json.js';
+import type { LocalMatch, LocalOptions, LocalVisitor } from '../client/local.js';
 import type { Place } from '../client/server.js';
 import type { SocketLike } from '../client/socket.js';
 import type { Loaded, Open, Opened, ToPage, ToWorker } from './messages.js';
@@ -137,7 +138,7 @@ class Match {
         this.paused = on;
         this.hold();
       };
-      const enter = (player: LocalPlayer = {}) => this.enter(matchId, player);
+      const enter = (player: LocalVisitor = {}) => this.enter(matchId, player);
       return { continued, players, map: map && decodeMap(map), enter, pause, close: () => this.close() };
     } catch (err) {
       this.end(FAILED, 'the local match has not started');
@@ -155,11 +156,11 @@ class Match {
     return new Promise((resolve, reject) => this.requests.set(n, { resolve, reject }));
   }
 
-  private async enter(matchId: string, player: LocalPlayer): Promise<Place> {
+  private async enter(matchId: string, player: LocalVisitor): Promise<Place> {
     check(player, "enter({ name: 'Ada' })");
     if (this.ended) throw new Error(this.ended.reason);
     const n = ++this.numbers;
-    this.post({ type: 'enter', n, player: JSON.stringify(player) });
+    this.post({ type: 'enter', n, player: stringify({ ...player, options: unlessEmpty(player.options) }) });
     const token = await this.reply<string>(n);
     return { url: 'ws://local.invalid/v1/play', token, matchId, link: '', offline: true, socket: () => this.dial() };
   }

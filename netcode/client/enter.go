@@ -14,6 +14,10 @@ type EnterOptions struct {
 	MatchName string // as in Server.Enter; "" means any match, as in Server.Quickplay
 	Existing  bool   // fail with status 404 if no match has that name, instead of creating one
 
+	// Settings are those of the match to which quickplay leads, in a game with Def.QuickplaySettings. They are sent as
+	// JSON, and the game's Def.Room must accept them. A match with a name has its own.
+	Settings any
+
 	// Rejoin names games. If the player still has a seat in one, such as after a crash or on another device, the place
 	// is that seat; an earlier name wins. Set it when the program starts, and not when the player chooses where to go.
 	Rejoin []string
@@ -27,21 +31,25 @@ const (
 
 // EnterWith is like [Server.Enter] or [Server.Quickplay], with options.
 func (s *Server) EnterWith(ctx context.Context, o EnterOptions) (Place, error) {
-	place, err := s.heldSeat(ctx, o.Rejoin)
+	place, err := s.heldSeat(ctx, o)
 	switch {
 	case err != nil || place.Match != "":
 		return place, err
 	case o.MatchName == "":
-		return s.Quickplay(ctx, o.Game)
+		body := map[string]any{"game": o.Game}
+		if err := addJSON(body, "settings", o.Settings); err != nil {
+			return Place{}, err
+		}
+		return s.place(ctx, "v1/quickplay", body)
 	case o.Existing:
 		return s.place(ctx, "v1/enter", map[string]any{"game": o.Game, "match_name": o.MatchName, "existing": true})
 	}
 	return s.Enter(ctx, o.Game, o.MatchName)
 }
 
-// heldSeat returns the zero Place if the player has no seat in one of the games. It fails rather than miss one.
-func (s *Server) heldSeat(ctx context.Context, games []string) (Place, error) {
-	if len(games) == 0 || s.Token == "" {
+// heldSeat returns the zero Place if the player has no seat in a game to rejoin. It fails rather than miss one.
+func (s *Server) heldSeat(ctx context.Context, o EnterOptions) (Place, error) {
+	if len(o.Rejoin) == 0 || s.Token == "" {
 		return Place{}, nil
 	}
 	for left := listings - 1; ; left-- {
@@ -52,13 +60,12 @@ func (s *Server) heldSeat(ctx context.Context, games []string) (Place, error) {
 		if err := s.asPlayer(ctx, http.MethodGet, "v1/me/matches", nil, &seats); err != nil {
 			return Place{}, err
 		}
-		for _, game := range games {
+		for _, game := range o.Rejoin {
 			for _, m := range seats.Matches {
 				if m.Game != game {
 					continue
 				}
-				// A held seat needs no line, and one that is gone is not worth waiting for.
-				if place, err := s.Join(WithQueueStatus(ctx, nil), m.Match); !isGone(err) {
+				if place, err := s.rejoin(ctx, m.Match, game == o.Game); !isGone(err) {
 					return place, err
 				}
 			}
@@ -72,6 +79,17 @@ func (s *Server) heldSeat(ctx context.Context, games []string) (Place, error) {
 		case <-time.After(listingPause):
 		}
 	}
+}
+
+// rejoin asks for a seat that the player has. That needs no line, and one that is gone is not worth waiting for. The
+// options are left out for a game that declares other ones.
+func (s *Server) rejoin(ctx context.Context, match string, withOptions bool) (Place, error) {
+	if !withOptions {
+		options := s.Options
+		s.Options = nil
+		defer func() { s.Options = options }()
+	}
+	return s.Join(WithQueueStatus(ctx, nil), match)
 }
 
 // isGone reports whether a match is over, or no longer has a seat for the player.

@@ -82,6 +82,28 @@ func (o *QueueOptions) body(queue, name string) map[string]any {
 // servers are full. If the ticket expires, or the player's party does not accept a match, the error is a
 // [*ServerError] of type "ticket-expired", with a Reason.
 func (s *Server) Queue(ctx context.Context, queue string, o QueueOptions) (Place, error) {
+	options, err := encodeUnlessEmpty("options", s.Options)
+	if err != nil {
+		return Place{}, err
+	}
+	place, err := s.awaitTicket(ctx, queue, o)
+	if err != nil || options == nil {
+		return place, err
+	}
+	// A ticket has no options, so they follow by join. The ticket's place stays, for the team and claims in it.
+	for began := time.Now(); ; pauseFor(ctx, queuePause) {
+		_, err := s.rejoin(ctx, place.Match, true)
+		if err == nil {
+			return place, nil
+		}
+		if !isTransient(err) || ctx.Err() != nil || time.Since(began) > queuePatience {
+			return Place{}, err
+		}
+	}
+}
+
+// awaitTicket is Queue without the player's options.
+func (s *Server) awaitTicket(ctx context.Context, queue string, o QueueOptions) (Place, error) {
 	ticket, wait, reached := "", time.Duration(0), time.Now()
 	ctx = about(ctx, o.Party)
 	s.restoreLineToken()

@@ -48,18 +48,42 @@ type Room struct {
 	Host           string // the name of the player who has been in the room longest
 	Players, Seats int
 	Settings       json.RawMessage // the room's public settings; see game.Def.PublicSettings
+	Listing        json.RawMessage // what the game lists of its state; nil if it lists nothing
 	Region         string          // of the room's node; "" if it has none
 }
 
 // Rooms lists the public rooms of a game, or of all games if game is "". next is the Page.After of the next page, or ""
 // on the last page.
 func (s *Server) Rooms(ctx context.Context, game string, page Page) (rooms []Room, next string, err error) {
+	return s.RoomsWith(ctx, RoomFilter{Game: game}, page)
+}
+
+// A RoomFilter selects public rooms. The zero value selects all.
+type RoomFilter struct {
+	Game string
+
+	// Listing and Settings are sent as JSON objects, such as map[string]any{"phase": "lobby"}. A room is listed if its
+	// listing and its public settings have the same value for each of their members.
+	Listing, Settings any
+}
+
+// RoomsWith is like [Server.Rooms], with a filter.
+func (s *Server) RoomsWith(ctx context.Context, f RoomFilter, page Page) (rooms []Room, next string, err error) {
 	var answer struct {
 		Rooms []Room
 		Next  string
 	}
 	q := page.query()
-	q.Set("game", game)
+	q.Set("game", f.Game)
+	for name, filter := range map[string]any{"listing": f.Listing, "settings": f.Settings} {
+		b, err := encodeUnlessEmpty(name, filter)
+		if err != nil {
+			return nil, "", err
+		}
+		if b != nil {
+			q.Set(name, string(b))
+		}
+	}
 	err = s.asPlayer(ctx, http.MethodGet, "v1/rooms?"+q.Encode(), nil, &answer)
 	return answer.Rooms, answer.Next, err
 }

@@ -44,6 +44,11 @@ type Server struct {
 	// Name is the player's display name.
 	Name string
 
+	// Options are the player's options, such as a character or a room's password: a value of the type that the game
+	// declares, of up to 256 bytes as JSON. Each call for a place sends them, so change them before you go to a game
+	// with other options. Queue sends them once it has found a match. A return to a held seat keeps the first ones.
+	Options any
+
 	// ClientVersion is as in Config. It is sent with requests, and copied to the places that they return.
 	ClientVersion uint32
 
@@ -109,7 +114,7 @@ func (e *ServerError) Error() string {
 func (e *ServerError) Outdated() bool { return e.Type == "outdated" }
 
 // Quickplay returns a place in an open match of a game, creating a match if none has a free seat. If game is "", it
-// uses the server's first game.
+// uses the server's first game. [Server.EnterWith] also takes settings.
 func (s *Server) Quickplay(ctx context.Context, game string) (Place, error) {
 	return s.place(ctx, "v1/quickplay", map[string]any{"game": game})
 }
@@ -219,6 +224,9 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 	if body["game"] == "" {
 		delete(body, "game")
 	}
+	if err := addJSON(body, "options", s.Options); err != nil {
+		return Place{}, err
+	}
 	var answer placeAnswer
 	var err error
 	switch {
@@ -236,6 +244,27 @@ func (s *Server) place(ctx context.Context, path string, body map[string]any) (P
 		err = s.asPlayer(ctx, http.MethodPost, path, body, &answer)
 	}
 	return s.take(answer), err
+}
+
+// encodeUnlessEmpty returns a value as JSON, or nil if that is null or an object without members.
+func encodeUnlessEmpty(name string, value any) (json.RawMessage, error) {
+	b, err := json.Marshal(value)
+	if err != nil {
+		return nil, fmt.Errorf("server: %s: %w", name, err)
+	}
+	if string(b) == "null" || string(b) == "{}" {
+		return nil, nil
+	}
+	return b, nil
+}
+
+// addJSON adds a member to the body of a request, unless it is empty.
+func addJSON(body map[string]any, name string, value any) error {
+	b, err := encodeUnlessEmpty(name, value)
+	if b != nil {
+		body[name] = b
+	}
+	return err
 }
 
 type placeAnswer struct {

@@ -109,9 +109,12 @@ type Config struct {
 	// MatchName is the name of the match or world that they enter.
 	MatchName string
 
-	// Settings are those of the matches, as JSON. If it is empty, they have the game's defaults. It cannot be combined
-	// with Matchmake or Arrivals.
+	// Settings are those of the matches, as JSON. If it is empty, they have the game's defaults. The players of Arrivals
+	// ask quickplay for them. It cannot be combined with Matchmake, Queue or MatchName.
 	Settings string
+
+	// Options are those that each player of Arrivals brings, as a JSON object. All other bots have the game's defaults.
+	Options string
 }
 
 // Bounds of a run.
@@ -155,12 +158,16 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("skill is %d; want 0 to 100", c.Skill)
 	case c.Settings != "" && !json.Valid([]byte(c.Settings)):
 		return fmt.Errorf(`--settings must be JSON, such as '{"goal":5}', not %.100s`, c.Settings)
-	case c.Settings != "" && (c.Matchmake || c.Arrivals != 0):
-		return errors.New("--settings does not work with --matchmake or --arrivals, whose matches the server creates")
+	case c.Settings != "" && (c.Matchmake || c.Arrivals != 0 && (c.Queue != "" || c.MatchName != "")):
+		return errors.New("--settings does not work with --matchmake, --queue or --match-name, which choose their own")
+	case c.Options != "" && json.Unmarshal([]byte(c.Options), new(map[string]any)) != nil:
+		return errors.New(`--options must be a JSON object, such as '{"color":3}'`)
 	case c.Arrivals != 0:
 		return c.validateArrivals()
 	case c.MatchName != "":
 		return errors.New("--match-name needs --arrivals")
+	case c.Options != "":
+		return errors.New("--options needs --arrivals, whose players ask for a place as clients do")
 	}
 	switch seats := c.Games[c.Game].SeatLimit(); {
 	case c.Matches < 1 || c.Matches > maxMatches:

@@ -3,6 +3,7 @@ package bots
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -96,7 +97,7 @@ func (c *crowd) wait(ctx context.Context, i int) (place client.Place, ok bool) {
 	r := c.run
 	server := client.Server{
 		URL: r.nodes.all()[0], Name: fmt.Sprint("Bot ", i+1), ClientVersion: r.def.ClientVersion(),
-		HTTP: &http.Client{Timeout: callTimeout, Transport: c.lobby},
+		HTTP: &http.Client{Timeout: callTimeout, Transport: c.lobby}, Options: optionalJSON(r.cfg.Options),
 	}
 	ctx = client.WithQueueStatus(ctx, func(s client.QueueStatus) {
 		c.update(i, func(v *visit, now time.Duration) {
@@ -113,7 +114,8 @@ func (c *crowd) wait(ctx context.Context, i int) (place client.Place, ok bool) {
 	case r.cfg.MatchName != "":
 		place, err = server.Enter(ctx, r.cfg.Game, r.cfg.MatchName)
 	case r.cfg.Queue == "":
-		place, err = server.Quickplay(ctx, r.cfg.Game)
+		wish := client.EnterOptions{Game: r.cfg.Game, Settings: optionalJSON(r.cfg.Settings)}
+		place, err = server.EnterWith(ctx, wish)
 	default:
 		ready := func(context.Context, client.ReadyCheck) bool { return true }
 		place, err = server.Queue(ctx, r.cfg.Queue, client.QueueOptions{Accept: ready})
@@ -138,6 +140,9 @@ func (c *crowd) wait(ctx context.Context, i int) (place client.Place, ok bool) {
 	c.update(i, func(v *visit, now time.Duration) { v.state, v.cause, v.answered = state, cause, now })
 	return place, err == nil
 }
+
+// optionalJSON returns the text of a flag as a value to send, which is null if the flag is not set.
+func optionalJSON(text string) json.RawMessage { return json.RawMessage(cmp.Or(text, "null")) }
 
 // play connects to a place, and leaves after the stay.
 func (c *crowd) play(ctx context.Context, i int, place client.Place, stay time.Duration) {

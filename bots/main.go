@@ -24,6 +24,7 @@ func (c *Config) Flags(f *flag.FlagSet) {
 	f.DurationVar(&c.Duration, "duration", 10*time.Second, "how long to measure once all bots have joined")
 	f.StringVar(&c.Game, "game", c.Game, "`GAME` to play")
 	f.StringVar(&c.Settings, "settings", "", "settings of the matches as `JSON`; by default those of the game")
+	f.StringVar(&c.Options, "options", "", "options that the players of --arrivals bring, as `JSON`")
 	f.BoolVar(&c.Matchmake, "matchmake", false,
 		"find matches with tickets, in parties of 1 to 4; --admin may list several nodes, comma-separated")
 	f.BoolVar(&c.Plain, "plain", false, "send uncompressed messages; by default bots compress them, as browsers do")

@@ -212,6 +212,30 @@ func TestPlay(t *testing.T) {
 	}
 }
 
+func TestArrivalsBringOptionsAndSettings(t *testing.T) {
+	asked := make(chan string, 1)
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var wish struct{ Options, Settings json.RawMessage }
+		if r.URL.Path != "/v1/quickplay" || json.NewDecoder(r.Body).Decode(&wish) != nil {
+			w.Write([]byte(`{"token":"guest"}`))
+			return
+		}
+		select {
+		case asked <- string(wish.Options) + string(wish.Settings):
+		default:
+		}
+		w.WriteHeader(http.StatusBadRequest)
+	}))
+	defer node.Close()
+	_, err := bots.Run(t.Context(), bots.Config{
+		Target: node.URL, Admin: node.URL, Arrivals: 1, Duration: time.Second,
+		Options: `{"color":3}`, Settings: `{"goal":5}`, Game: "arena", Games: map[string]game.Def{"arena": arena.Game()},
+	})
+	if len(asked) == 0 || <-asked != `{"color":3}{"goal":5}` {
+		t.Errorf("quickplay was not asked with the options and settings: %v", err)
+	}
+}
+
 func TestMatchesGetTheSettings(t *testing.T) {
 	asked := make(chan string, 1)
 	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -145,6 +145,12 @@ func TestConfig(t *testing.T) {
 		"skill": func(c *Config) { c.Skill = 101 }, "hz": func(c *Config) { c.TickHz = 1000 },
 		"settings":            func(c *Config) { c.Settings = "{goal:5}" },
 		"settings of tickets": func(c *Config) { c.Settings, c.Matchmake = "{}", true },
+		"settings of a queue": func(c *Config) {
+			c.Arrivals, c.Queue = 1, "duel"
+			c.Settings = "{}"
+		},
+		"options":           func(c *Config) { c.Options, c.Arrivals = "[3]", 1 },
+		"options of tokens": func(c *Config) { c.Options = "{}" },
 	} {
 		c := good
 		if spoil(&c); c.Validate() == nil {

@@ -1,5 +1,5 @@
 extends Node
-## Rooms, the line, sign-in, leaderboards and reports, as the manual shows them.
+## Rooms, options, the line, sign-in, leaderboards and reports, as the manual shows them.
 
 
 func play_with_friends(game: OvertimeMatch, url: String, code := "") -> void: # game is a node in your scene
@@ -11,6 +11,18 @@ func play_with_friends(game: OvertimeMatch, url: String, code := "") -> void: # 
 		place = await server.create_room()
 	print(place.error.text if place.error else "Room code: " + place.code)
 	game.play_at(place)
+
+
+func play_in_teams(game: OvertimeMatch, url: String, color: String) -> void:
+	var server := game.server_at(url)
+	server.player_options = {"color": color}
+	game.play_at(await server.enter("club", [], {"mode": "teams"})) # [] is for no games to rejoin
+
+
+func show_waiting_rooms(server: OvertimeServer) -> void:
+	var page := await server.list_rooms("club", "", 20, {"phase": "lobby"}, {"mode": "teams"})
+	for room: OvertimeRoomList.Room in page.rooms:
+		print(room.code, " needs a password" if room.listing.get("locked") else " is open")
 
 
 func play_when_there_is_room(game: OvertimeMatch, server: OvertimeServer) -> void:

@@ -30,6 +30,7 @@ func _initialize() -> void:
 	await _test_profiles()
 	await _test_switches("town")
 	await _test_switches("channel")
+	await _test_options()
 	quit(mini(_failures, 1))
 
 
@@ -224,6 +225,55 @@ func _test_rooms() -> String:
 	view.token = "expired"
 	_check((await _play(view)).welcome.is_spectator, "and by its code, also with a renewed token")
 	return place.code
+
+
+func _bringing(options: Dictionary) -> OvertimeServer:
+	var server := OvertimeServer.new(_url)
+	server.player_options = options
+	return server
+
+
+func _test_options() -> void:
+	var host := _bringing({"color": 1, "password": "owl"})
+	var room := await host.create_room(true, 0, {"mode": "a & b", "password": "owl"}, "club")
+	await _play(room)
+	var cy := _bringing({"hat": 1})
+	_refused(await cy.join_code(room.code), 400, "invalid")
+	cy.player_options = {}
+	_refused(await cy.join_code(room.code), 403, "refused")
+	_refused(await cy.watch_code(room.code), 403, "refused")
+	cy.player_options = {"color": 2, "password": "owl"}
+	await _play(await _bringing(cy.player_options).watch(room.match_id))
+	var expired := await cy.join_code(room.code)
+	expired.token = "expired"
+	cy.player_options.clear() # the place has its own
+	await _play(expired)
+	await _until(func() -> bool:
+		var rooms := (await cy.list_rooms("club", "", 20, {"colors": 3}, {"mode": "a & b"})).rooms
+		return rooms.size() == 1 and rooms[0].listing == {"colors": 3.0},
+		"options reach the game, also with a renewed token, and a filter finds its listing")
+	var others := await cy.list_rooms("club", "", 20, {}, {"mode": "other"})
+	_check(not others.error and others.rooms.is_empty(), "a filter leaves out other rooms")
+
+	var found: Array[String] = []
+	for mode: String in ["ctf", "koth"]:
+		found.append((await OvertimeServer.new(_url).enter("club", [], {"mode": mode})).match_id)
+	var game := OvertimeMatch.new()
+	root.add_child(game)
+	await game.enter(_url, "club", [], {"mode": "ctf"})
+	await _until(func() -> bool: return game.welcome != null, "a node enters with settings")
+	_check(game.welcome.match_id == found[0] and found[0] != found[1], "quickplay joins those with the same settings")
+
+	var rivals: Array[OvertimeServer] = [_bringing({"color": 10}), _bringing({"color": 20})]
+	var places: Array[OvertimePlace] = []
+	for rival: OvertimeServer in rivals:
+		_begin(rival.queue.bind("club"), places)
+	await _until(func() -> bool: return places.size() == 2, "players with options get places from a queue")
+	await _play(places[0])
+	game.play_at(places[1])
+	await _until(func() -> bool:
+		var results := (await rivals[0].list_results()).results
+		return results.size() == 1 and str(results[0].result) == "30.0", "options follow a ticket")
 
 
 ## Begins to wait in a queue, and returns once the status says something.

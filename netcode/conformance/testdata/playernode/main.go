@@ -82,14 +82,56 @@ func named(name string, worlds bool) game.Def {
 	}.Game()
 }
 
+type clubEntry struct {
+	Color    int32
+	Password string
+}
+
+type clubSettings struct {
+	Mode     string `show:"all"`
+	Password string
+}
+
+type club struct {
+	Settings clubSettings `show:"all"`
+	Colors   int32        `show:"all"`
+	Members  int32        `show:"all"`
+}
+
+// clubGame lists the sum of its players' colors. A match without a mode ends with two players, and that sum.
+func clubGame() game.Def {
+	return structs.Rules[club]{
+		Def: game.Def{Name: "club", Version: 1, Room: checkRoom, QuickplaySettings: true, Watchable: true},
+		Settings: structs.Settings(clubSettings{}, func(m *club, s clubSettings) error {
+			m.Settings = s
+			return nil
+		}),
+		Options: structs.Options(clubEntry{}, func(m *club, _ game.Visitor, e clubEntry) error {
+			if e.Password != m.Settings.Password {
+				return errors.New("wrong password")
+			}
+			return nil
+		}, func(m *club, t *structs.Tick, _ game.Player, e clubEntry) {
+			m.Colors, m.Members = m.Colors+e.Color, m.Members+1
+			if m.Members == 2 && m.Settings.Mode == "" {
+				t.Finish(m.Colors)
+			}
+		}),
+		Listing: func(m *club) any { return map[string]int32{"colors": m.Colors} },
+		Step:    func(*club, *structs.Tick) {},
+		Result:  int32(0),
+	}.Game()
+}
+
 func main() {
 	issuer := signintest.New("")
 	issuer.URL = httptest.NewServer(issuer).URL
 	for name, content := range map[string]string{
 		"id-token": issuer.Token("ada", map[string]any{"nickname": "Ada"}),
-		"players.json": fmt.Sprintf(`{"queues": {"duel": {}, "raid": {}, "members": {"accounts": true}},
+		"players.json": fmt.Sprintf(`{"queues": {"duel": {}, "raid": {}, "club": {}, "members": {"accounts": true}},
 			"sign_in": {"test": {"issuer": %q, "audience": %q}}}`, issuer.URL, signintest.Audience),
 		"queues.json": `{"queues": {"duel": {"size": 2, "backfill": false}, "members": {"size": 2},
+			"club": {"game": "club", "size": 2, "backfill": false},
 			"raid": {"size": 2, "backfill": false, "ready_check": "60s", "roles": {"tank": 1, "healer": 1},
 				"choices": {"map": ["dust", "mill"]}}}}`,
 	} {
@@ -102,6 +144,6 @@ func main() {
 		PublicSettings: func(all []byte) []byte { return all },
 		Kinds:          []game.Kind{{Name: "unused", Fields: []game.Field{{Name: "x", Bits: 8}}}},
 		New:            func(game.Setup) (game.Match, error) { return &names{map[uint32]int32{}}, nil },
-	}, echo(), named("town", true), named("channel", false), sketch.Game()},
+	}, echo(), named("town", true), named("channel", false), sketch.Game(), clubGame()},
 		Services: []cluster.Service{cluster.Serve(slow, doubleSlowly)}, Handler: routes})
 }

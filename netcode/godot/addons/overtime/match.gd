@@ -205,13 +205,13 @@ func _notification(what: int) -> void:
 
 ## Enters a match that has room, or a new one, on the server at an address such as http://127.0.0.1:8080. By default
 ## the game is the server's first. Returns false if the server gives no seat; [member status] then says why, or
-## else [signal entry_refused]. For [param rejoin], see [method OvertimeServer.enter].
+## else [signal entry_refused]. For [param rejoin] and [param settings], see [method OvertimeServer.enter].
 ## [br]While the servers are full, it waits in line until [method leave], and the text of the status has the position.
 ## Unless [signal status_changed] is connected, it gives up after 15 seconds.
 ## [br]Of several calls, the last one wins. The earlier seat is given up if both were entered by name.
-func enter(server_url: String, game := "", rejoin: PackedStringArray = []) -> bool:
+func enter(server_url: String, game := "", rejoin: PackedStringArray = [], settings := {}) -> bool:
 	return await _ask(server_url, func(server: OvertimeServer) -> OvertimePlace:
-		return await server.enter(game, rejoin))
+		return await server.enter(game, rejoin, settings))
 
 
 ## Like [method enter], for the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
@@ -229,7 +229,8 @@ func join(server_url: String, match_id: String) -> bool:
 
 
 ## Returns the server that [method enter] and [method join] use for an address, with this node's name, guest and
-## profile. Use it for rooms, queues and sign-in, so that the player is the same on every way into a match.
+## profile. Use it for rooms, queues and sign-in, so that the player is the same on every way into a match, and to set
+## [member OvertimeServer.player_options].
 func server_at(server_url: String) -> OvertimeServer:
 	return _identity.server_at(server_url)
 

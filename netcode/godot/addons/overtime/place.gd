@@ -27,6 +27,7 @@ var server: OvertimeServer
 var _is_named := false # it was asked for by a name
 var _is_spectator: bool
 @warning_ignore_start("unused_private_class_variable")
+var _options := {} # that the player has brought, for joining again
 var _is_replay := false
 var _replay_viewpoint := ""
 var _replay_position := NAN

@@ -29,6 +29,8 @@ class Room:
 	var seats: int
 	## The public settings, parsed from JSON; null if there are none, or more than 256 bytes.
 	var settings: Variant
+	## What the game lists of the room's state; empty if it lists nothing.
+	var listing: Dictionary
 	## The region of the room's node; empty if it has none.
 	var region: String
 
@@ -39,4 +41,5 @@ class Room:
 		players = answer.integer("players")
 		seats = answer.integer("seats")
 		settings = answer.fields.get("settings")
+		listing = answer.child("listing").fields
 		region = answer.text("region")

@@ -23,6 +23,7 @@ signal _queue_ended
 signal _placed
 
 const _Answer := preload("internal/answer.gd")
+const _ExactJson := preload("internal/exact_json.gd")
 const _Line := preload("internal/line.gd")
 const _Profiles := preload("internal/profiles.gd")
 const _Session := preload("internal/session.gd")
@@ -36,6 +37,10 @@ const _BY_LATENCY: Array[String] = ["v1/quickplay", "v1/rooms", "v1/enter"] # ho
 var player_name: String:
 	get: return _session.player_name
 	set(value): _session.player_name = value
+## The player's options, of the type that the game declares, such as [code]{"password": "sesame"}[/code]. They have up
+## to 256 bytes as JSON. Each call for a place sends them, so change them before you go to a game with other options. A
+## queue sends them once it has found a match. A return to a held seat keeps the first ones. They are never stored.
+var player_options := {}
 ## The version of the game that this build was made for; by default that of the generated types. A game refuses
 ## versions below its Def.MinClient; see [member OvertimeError.is_outdated] and [member OvertimeStatus.is_outdated].
 var client_version: int:
@@ -90,8 +95,9 @@ func get_features() -> OvertimeFeatures:
 ## Finds a place in a match that has room, or in a new one. By default the game is the server's first.
 ## [br][param rejoin] names games. If the player still has a seat in one, such as after a crash or on another device,
 ## the place is that seat; an earlier name wins. Pass it at the start, and not when the player chooses where to go.
-func enter(game := "", rejoin: PackedStringArray = []) -> OvertimePlace:
-	return await _place("v1/quickplay", {"game": game}, rejoin)
+## [br]In a game with Def.QuickplaySettings, the match has the [param settings], which its Def.Room must accept.
+func enter(game := "", rejoin: PackedStringArray = [], settings := {}) -> OvertimePlace:
+	return await _place("v1/quickplay", {"game": game, "settings": settings}, rejoin)
 
 
 ## Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet in one match.
@@ -151,8 +157,14 @@ func create_room(is_public := false, seats := 0, settings: Variant = null, game 
 
 ## Returns a page of the public rooms that have a free seat, by default of all games. [param after] is the
 ## [member OvertimeRoomList.next] of the previous page, and [param limit] is 1 to 100.
-func list_rooms(game := "", after := "", limit := 20) -> OvertimeRoomList:
+## [br][param listing] and [param settings], such as [code]{"phase": "lobby"}[/code], keep the rooms whose listing and
+## public settings have these values.
+func list_rooms(game := "", after := "", limit := 20, listing := {}, settings := {}) -> OvertimeRoomList:
 	var path := "v1/rooms?game=%s&after=%s&limit=%d" % [game.uri_encode(), after.uri_encode(), limit]
+	var filters := {"listing": listing, "settings": settings}
+	for key: String in filters:
+		if filters[key]:
+			path += "&%s=%s" % [key, _ExactJson.escape_controls(_ExactJson.stringify(filters[key])).uri_encode()]
 	return OvertimeRoomList.new(await _session.read(path))
 
 
@@ -184,6 +196,7 @@ func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float
 	_leave_line()
 	while _ticket:
 		await leave_queue()
+	var options := player_options.duplicate(true)
 	_ticket = _Ticket.new(_session, {
 		"queue": queue_name, "party": party, "latency_ms": latency_ms, "roles": roles, "choices": choices,
 		"can_accept": not ready_check_started.get_connections().is_empty(),
@@ -193,10 +206,16 @@ func queue(queue_name: String, party := "", latency_ms: Dictionary[String, float
 	_ticket.check_ended.connect(ready_check_ended.emit)
 	_ticket.status_changed.connect(queue_status_changed.emit)
 	var answer := await _ticket.wait()
-	_ticket = null
-	_queue_ended.emit()
 	var place := OvertimePlace.new(answer if answer.error else answer.child("place"), self)
 	_session.nodes.note(place.match_id, place.url)
+	place._options = options
+	# A ticket has no options, so they follow by join. The ticket's place stays, for the team and claims in it.
+	if options and not place.error:
+		var joined := await _ticket.join(place, options)
+		if joined.error:
+			place = OvertimePlace.new(joined, self)
+	_ticket = null
+	_queue_ended.emit()
 	place.role = answer.text("role")
 	for key: String in answer.child("choices").fields:
 		place.choices[key] = answer.child("choices").text(key)
@@ -343,9 +362,11 @@ func _place(path: String, fields: Dictionary, rejoin: PackedStringArray = []) ->
 	_line = line
 	_session.player_left.connect(line.cancel.unbind(1))
 	line.status_changed.connect(queue_status_changed.emit)
-	var place := await _find_held_seat(rejoin)
+	var game := str(fields.get("game", ""))
+	var options := player_options.duplicate(true)
+	var place := await _find_held_seat(rejoin, game, options)
 	if place == null:
-		place = await _ask(path, fields, str(fields.get("game", "")), line)
+		place = await _ask(path, fields, options, game, line)
 	place._is_named = "match_name" in fields
 	while _answered < turn:
 		await _placed
@@ -355,7 +376,7 @@ func _place(path: String, fields: Dictionary, rejoin: PackedStringArray = []) ->
 
 
 ## Returns null if the player has no seat in one of the games. It fails rather than miss one.
-func _find_held_seat(games: PackedStringArray) -> OvertimePlace:
+func _find_held_seat(games: PackedStringArray, options_game: String, options: Dictionary) -> OvertimePlace:
 	for listing: int in _LISTINGS if games and _session.token else 0:
 		if listing > 0:
 			await _Session.tree().create_timer(1.0, true, false, true).timeout
@@ -367,7 +388,7 @@ func _find_held_seat(games: PackedStringArray) -> OvertimePlace:
 			for seat: OvertimeMatchList.Entry in seats:
 				if seat.game != game:
 					continue
-				var place := await _renew(seat.match_id, game)
+				var place := await _renew(seat.match_id, options if game == options_game else {}, game)
 				if not place.error or place.error.is_outdated or place.error.status not in _GONE:
 					return place
 		if not answer.flag("partial"):
@@ -375,19 +396,21 @@ func _find_held_seat(games: PackedStringArray) -> OvertimePlace:
 	return null
 
 
-func _renew(match_id: String, game := "", is_spectator := false) -> OvertimePlace:
-	return await _ask("v1/watch" if is_spectator else "v1/join", {"match_id": match_id}, game)
+func _renew(match_id: String, options: Dictionary, game := "", is_spectator := false) -> OvertimePlace:
+	return await _ask("v1/watch" if is_spectator else "v1/join", {"match_id": match_id}, options, game)
 
 
-func _ask(path: String, fields: Dictionary, game: String, line: _Line = null) -> OvertimePlace:
-	var request := _request_place.bind(path, fields, game)
+func _ask(path: String, fields: Dictionary, options: Dictionary, game: String, line: _Line = null) -> OvertimePlace:
+	var request := _request_place.bind(path, fields.merged({"options": options}), game)
 	var answer: _Answer
 	if line and (path in _BY_LATENCY or (path == "v1/join" and wait_to_join)):
 		answer = await line.run(request)
 	else:
 		answer = await request.call("", false, Callable(), Signal())
 	_session.nodes.note(answer.text("match_id"), answer.text("url"))
-	return OvertimePlace.new(answer, self)
+	var place := OvertimePlace.new(answer, self)
+	place._options = options
+	return place
 
 
 func _request_place(query: String, once: bool, is_cancelled: Callable, abort: Signal, path: String, fields: Dictionary,

@@ -5,6 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net.Http;
+using System.Reflection;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -334,6 +335,44 @@ async Task Switches(string game)
         $"in a {game}, the last switch wins and no other seat stays");
 }
 
+async Task Options()
+{
+    Server Bringing(string options) => new(url) { PlayerOptions = options };
+    Server host = Bringing("{\"color\":1,\"password\":\"owl\"}"), cy = Bringing("{\"hat\":1}");
+    Place room = await host.CreateRoomAsync(
+        new() { Game = "club", IsPublic = true, Settings = "{\"mode\":\"a & b\",\"password\":\"owl\"}" });
+    await Play(room);
+    await Refused(cy.JoinCodeAsync(room.Code), 400, "invalid");
+    cy.PlayerOptions = " { } ";
+    await Refused(cy.JoinCodeAsync(room.Code), 403, "refused");
+    await Refused(cy.WatchCodeAsync(room.Code), 403, "refused");
+    cy.PlayerOptions = "{\"color\":2,\"password\":\"owl\"}";
+    await Play(await Bringing(cy.PlayerOptions).WatchAsync(room.MatchId));
+    Place expired = await cy.JoinCodeAsync(room.Code);
+    typeof(Place).GetField("<Token>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic)!
+        .SetValue(expired, "expired");
+    cy.PlayerOptions = ""; // the place has its own
+    await Play(expired);
+    var filter = new RoomFilter { Game = "club", Listing = "{\"colors\":3}", Settings = "{\"mode\":\"a & b\"}" };
+    await Until(async () => (await cy.ListRoomsAsync(filter)).Rooms.SingleOrDefault()?.Listing == filter.Listing,
+        "options reach the game, also with a renewed token, and a filter finds its listing");
+    filter.Settings = "{\"mode\":\"other\"}";
+    Check((await cy.ListRoomsAsync(filter)).Rooms.Count == 0, "a filter leaves out other rooms");
+
+    var found = new List<string>();
+    foreach (string mode in new[] { "ctf", "koth", "ctf" })
+    {
+        var wish = new EnterOptions { Game = "club", Settings = $"{{\"mode\":\"{mode}\"}}" };
+        found.Add((await new Server(url).EnterWithAsync(wish)).MatchId);
+    }
+    Check(found[0] == found[2] && found[0] != found[1], "quickplay joins those with the same settings");
+
+    Server[] rivals = { Bringing("{\"color\":10}"), Bringing("{\"color\":20}") };
+    foreach (Place place in await Task.WhenAll(rivals.Select(r => r.QueueAsync("club")))) matches.Add(new Match(place));
+    await Until(async () => (await rivals[0].ListResultsAsync()).SingleOrDefault()?.Result.Number == 30,
+        "options follow a ticket");
+}
+
 await Guests();
 await OwnRoutes();
 await Queues(await Rooms());
@@ -344,6 +383,7 @@ await SignIn();
 await GeneratedCalls();
 await Switches("town");
 await Switches("channel");
+await Options();
 foreach (Match match in matches) match.Dispose();
 await EmptyResponsesHaveASafelistedHeader();
 return Math.Min(failures, 1);

@@ -1,4 +1,4 @@
-// Rooms, the line, sign-in, leaderboards and reports, as the manual shows them.
+// Rooms, options, the line, sign-in, leaderboards and reports, as the manual shows them.
 
 #nullable enable
 using System;
@@ -14,6 +14,23 @@ public static class Player
         Place place = await (code != "" ? server.JoinCodeAsync(code) : server.CreateRoomAsync());
         Console.WriteLine($"Room code: {place.Code}");
         return new Match(place); // poll it in every frame; in Unity: gameObject.Connect(place)
+    }
+
+    public static async Task<Match> PlayInTeamsAsync(Server server, string color)
+    {
+        server.PlayerOptions = JsonValue.FromMembers(("color", JsonValue.From(color))).ToString();
+        var wish = new EnterOptions { Game = "club", Settings = "{\"mode\":\"teams\"}" };
+        return new Match(await server.EnterWithAsync(wish));
+    }
+
+    public static async Task ShowWaitingRoomsAsync(Server server)
+    {
+        var filter = new RoomFilter { Listing = "{\"phase\":\"lobby\"}", Settings = "{\"mode\":\"teams\"}" };
+        foreach (Room room in (await server.ListRoomsAsync(filter)).Rooms)
+        {
+            bool locked = room.Listing != "" && JsonValue.Parse(room.Listing)["locked"].IsTrue;
+            Console.WriteLine(room.Code + (locked ? " needs a password" : " is open"));
+        }
     }
 
     public static async Task<Match> PlayWhenThereIsRoomAsync(Server server, CancellationToken cancel)

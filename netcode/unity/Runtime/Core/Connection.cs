@@ -452,7 +452,8 @@ namespace Overtime
             else if (Place.Issuer != null && !renewed)
             {
                 CloseAll();
-                (renewed, renewing) = (true, Place.Issuer.RenewAsync(Place.MatchId, watch: Place.IsSpectator));
+                renewed = true;
+                renewing = Place.Issuer.RenewAsync(Place.MatchId, Place.Options, watch: Place.IsSpectator);
             }
             else
             {

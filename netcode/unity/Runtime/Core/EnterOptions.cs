@@ -17,6 +17,12 @@ namespace Overtime
         public bool Existing { get; set; }
 
         /// <summary>
+        /// JSON such as {"mode":"ctf"}: quickplay leads to a match with these settings, in a game with
+        /// Def.QuickplaySettings. The game's Def.Room must accept them. A match with a name has its own.
+        /// </summary>
+        public string Settings { get; set; } = "";
+
+        /// <summary>
         /// Names of games. If the player still has a seat in one, such as after a crash or on another device, the place
         /// is that seat; an earlier name wins. Set it at the start, and not when the player chooses where to go.
         /// </summary>

@@ -141,6 +141,10 @@ namespace Overtime
         public RawJson(string text) => Text = text;
 
         public string Text { get; }
+
+        /// <summary>Returns null for no text and for an object without members, which requests leave out.</summary>
+        public static RawJson? UnlessEmpty(string? text) =>
+            string.Concat((text ?? "").Where(c => !char.IsWhiteSpace(c))) is "" or "{}" ? null : new RawJson(text!);
     }
 
     /// <summary>Reads a parsed object. A member that is missing, or has another type, reads as empty.</summary>

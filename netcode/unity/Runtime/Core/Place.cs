@@ -59,6 +59,8 @@ namespace Overtime
 
         internal bool IsSpectator { get; set; }
 
+        internal RawJson? Options { get; set; } // that the player has brought, for joining again
+
         internal Server? Issuer { get; set; }
 
         internal Place With(string url, string resume)

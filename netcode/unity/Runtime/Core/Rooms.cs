@@ -11,7 +11,7 @@ namespace Overtime
         /// <summary>The game's name; by default the server's first game.</summary>
         public string Game { get; set; } = "";
 
-        /// <summary>Whether <see cref="Server.ListRoomsAsync"/> shows the room.</summary>
+        /// <summary>Whether the list of public rooms shows the room.</summary>
         public bool IsPublic { get; set; }
 
         /// <summary>At most the game's own number of seats, which 0 stands for.</summary>
@@ -22,6 +22,19 @@ namespace Overtime
 
         /// <summary>Gets the position and an estimate, every few seconds while the player waits in line.</summary>
         public Action<QueueStatus>? OnStatus { get; set; }
+    }
+
+    /// <summary>Which public rooms to list.</summary>
+    public sealed class RoomFilter
+    {
+        /// <summary>The game's name; by default all games.</summary>
+        public string Game { get; set; } = "";
+
+        /// <summary>JSON such as {"phase":"lobby"}: keeps the rooms whose listing has these values.</summary>
+        public string Listing { get; set; } = "";
+
+        /// <summary>Likewise for the public settings.</summary>
+        public string Settings { get; set; } = "";
     }
 
     /// <summary>A public room with a free seat.</summary>
@@ -35,6 +48,7 @@ namespace Overtime
             Players = (int)o.Number("players");
             Seats = (int)o.Number("seats");
             Settings = o.Raw("settings");
+            Listing = o.Raw("listing");
             Region = o.Text("region");
         }
 
@@ -55,6 +69,9 @@ namespace Overtime
 
         /// <summary>The public settings as JSON; empty if there are none, or more than 256 bytes.</summary>
         public string Settings { get; }
+
+        /// <summary>What the game lists of the room's state, as JSON; empty if it lists nothing.</summary>
+        public string Listing { get; }
 
         /// <summary>The region of the room's node; empty if it has none.</summary>
         public string Region { get; }

@@ -48,6 +48,13 @@ namespace Overtime
         public string PlayerName { get => session.Name; set => session.Name = value; }
 
         /// <summary>
+        /// The player's options as JSON of the type that the game declares, such as {"password":"sesame"}, in up to 256
+        /// bytes. Each call for a place sends them, so change them before you go to a game with other options. A queue
+        /// sends them once it has found a match. A return to a held seat keeps the first ones. They are never stored.
+        /// </summary>
+        public string PlayerOptions { get; set; } = "";
+
+        /// <summary>
         /// The version of the game that this build was made for; by default that of the generated types. A game
         /// refuses versions below its Def.MinClient; see <see cref="ServerException.IsOutdated"/> and
         /// <see cref="Status.IsOutdated"/>.
@@ -60,6 +67,8 @@ namespace Overtime
         /// minutes.
         /// </summary>
         public string Region { get => Regions.Chosen; set => Regions.Chosen = value; }
+
+        private RawJson? Options => RawJson.UnlessEmpty(PlayerOptions);
 
         internal RegionMeter Regions => session.Regions;
 
@@ -104,7 +113,7 @@ namespace Overtime
         /// <summary>Finds a place in a match that has room, or in a new one.</summary>
         /// <param name="game">The game's name; by default the server's first game.</param>
         public Task<Place> EnterAsync(string game = "") =>
-            PlaceAsync("v1/quickplay", session.Body(("game", game)), game);
+            PlaceAsync("v1/quickplay", Wish(("game", game)), game);
 
         /// <summary>
         /// Finds a place in the match that has a name, in a game with Def.Named. All who enter a name meet there.
@@ -112,7 +121,7 @@ namespace Overtime
         /// <param name="game">The game's name; empty for the server's first game.</param>
         /// <param name="matchName">The match's name.</param>
         public Task<Place> EnterAsync(string game, string matchName) =>
-            PlaceAsync("v1/enter", session.Body(("game", game), ("match_name", matchName)), game);
+            PlaceAsync("v1/enter", Wish(("game", game), ("match_name", matchName)), game);
 
         /// <summary>Like EnterAsync, with options.</summary>
         public Task<Place> EnterWithAsync(EnterOptions options) => EnterWithAsync(options, CancellationToken.None);
@@ -124,43 +133,44 @@ namespace Overtime
             LineWait wait = ReplaceWait(options.OnStatus, cancellationToken);
             string game = options.Game, name = options.MatchName;
             bool existing = options.Existing && name != "";
-            string body = session.Body(("game", game), ("match_name", name), ("existing", existing));
+            RawJson? settings = name == "" ? RawJson.UnlessEmpty(options.Settings) : null;
+            Request wish = Wish(("game", game), ("match_name", name), ("existing", existing), ("settings", settings));
             return InOrder(EnterOrRejoinAsync(options.Rejoin.ToArray()));
 
             async Task<Place> EnterOrRejoinAsync(string[] games) =>
-                await FindHeldSeatAsync(games) ??
-                await AskAsync(name != "" ? "v1/enter" : "v1/quickplay", body, game, wait);
+                await FindHeldSeatAsync(games, game, wish.Options) ??
+                await AskAsync(name != "" ? "v1/enter" : "v1/quickplay", wish, game, wait);
         }
 
         /// <summary>Finds a place in a certain match, such as a friend's.</summary>
         public Task<Place> JoinAsync(string matchId) =>
-            PlaceAsync("v1/join", session.Body(("match_id", matchId)), about: matchId);
+            PlaceAsync("v1/join", Wish(("match_id", matchId)), about: matchId);
 
         /// <summary>Like <see cref="JoinAsync(string)"/>, but waits in line while the match's node is full.</summary>
         /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
         public Task<Place> JoinAsync(
             string matchId, Action<QueueStatus> onStatus, CancellationToken cancellationToken = default) =>
             InOrder(AskAsync(
-                "v1/join", session.Body(("match_id", matchId)), "", ReplaceWait(onStatus, cancellationToken), matchId));
+                "v1/join", Wish(("match_id", matchId)), "", ReplaceWait(onStatus, cancellationToken), matchId));
 
         /// <summary>Finds a place in a room, by its code or invite link as the player typed or pasted it.</summary>
         public Task<Place> JoinCodeAsync(string code) =>
-            PlaceAsync("v1/join", session.Body(("code", code)), about: code);
+            PlaceAsync("v1/join", Wish(("code", code)), about: code);
 
         /// <summary>Like <see cref="JoinCodeAsync(string)"/>, but waits in line while the node is full.</summary>
         /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
         public Task<Place> JoinCodeAsync(
             string code, Action<QueueStatus> onStatus, CancellationToken cancellationToken = default) =>
             InOrder(AskAsync(
-                "v1/join", session.Body(("code", code)), "", ReplaceWait(onStatus, cancellationToken), code));
+                "v1/join", Wish(("code", code)), "", ReplaceWait(onStatus, cancellationToken), code));
 
         /// <summary>Finds a spectator's place in a match of a game with Def.Watchable, even in a full one.</summary>
         public Task<Place> WatchAsync(string matchId) =>
-            PlaceAsync("v1/watch", session.Body(("match_id", matchId)), about: matchId);
+            PlaceAsync("v1/watch", Wish(("match_id", matchId)), about: matchId);
 
         /// <summary>Like <see cref="WatchAsync"/>, by a room's code or invite link.</summary>
         public Task<Place> WatchCodeAsync(string code) =>
-            PlaceAsync("v1/watch", session.Body(("code", code)), about: code);
+            PlaceAsync("v1/watch", Wish(("code", code)), about: code);
 
         /// <summary>
         /// Returns a link to the replay of a match in which the player has had a seat. If the match was not recorded,
@@ -195,18 +205,27 @@ namespace Overtime
         public Task<Place> CreateRoomAsync(RoomOptions? options, CancellationToken cancellationToken)
         {
             RoomOptions o = options ?? new RoomOptions();
-            string body = session.Body(
+            Request wish = Wish(
                 ("game", o.Game), ("public", o.IsPublic), ("seats", (double)o.Seats),
                 ("settings", string.IsNullOrWhiteSpace(o.Settings) ? null : new RawJson(o.Settings)));
-            return InOrder(AskAsync("v1/rooms", body, o.Game, ReplaceWait(o.OnStatus, cancellationToken)));
+            return InOrder(AskAsync("v1/rooms", wish, o.Game, ReplaceWait(o.OnStatus, cancellationToken)));
         }
 
         /// <summary>Returns a page of the public rooms that have a free seat.</summary>
         /// <param name="game">The game's name; by default all games.</param>
         /// <param name="after">The <see cref="RoomPage.Next"/> of the previous page.</param>
         /// <param name="limit">The size of the page, 1 to 100.</param>
-        public async Task<RoomPage> ListRoomsAsync(string game = "", string after = "", int limit = 20) =>
-            new(await session.ReadAsync($"v1/rooms?game={Escape(game)}&{Page(after, limit)}"));
+        public Task<RoomPage> ListRoomsAsync(string game = "", string after = "", int limit = 20) =>
+            ListRoomsAsync(new RoomFilter { Game = game }, after, limit);
+
+        /// <summary>Like <see cref="ListRoomsAsync(string, string, int)"/>, with a filter.</summary>
+        public async Task<RoomPage> ListRoomsAsync(RoomFilter filter, string after = "", int limit = 20)
+        {
+            string path = $"v1/rooms?game={Escape(filter.Game)}&{Page(after, limit)}";
+            if (RawJson.UnlessEmpty(filter.Listing) is { } listing) path += "&listing=" + Escape(listing.Text);
+            if (RawJson.UnlessEmpty(filter.Settings) is { } settings) path += "&settings=" + Escape(settings.Text);
+            return new(await session.ReadAsync(path));
+        }
 
         /// <summary>
         /// Measures the latency to each region, for a menu that sets <see cref="Region"/>. It takes up to two seconds,
@@ -233,6 +252,7 @@ namespace Overtime
             string queue, QueueOptions? options = null, CancellationToken cancellationToken = default)
         {
             line?.Cancel();
+            RawJson? brought = Options;
             var wait = new QueueTicket(session, queue, options ?? new QueueOptions());
             JsonObject ticket;
             PlayerLeaving += wait.Abandon;
@@ -244,7 +264,13 @@ namespace Overtime
             {
                 PlayerLeaving -= wait.Abandon;
             }
-            Place place = ToPlace(ticket.Child("place"));
+            Place place = ToPlace(ticket.Child("place"), brought);
+            // A ticket has no options, so they follow by join. The ticket's place stays, for the team and claims in it.
+            if (brought != null)
+            {
+                string body = session.Body(("match_id", place.MatchId), ("options", brought));
+                await session.PatientlyAsync("POST", "v1/join", place.MatchId, cancellationToken, body, place.Game);
+            }
             (place.Role, place.Choices) = (ticket.Text("role"), ticket.Map("choices", (map, name) => map.Text(name)));
             return place;
         }
@@ -352,8 +378,8 @@ namespace Overtime
         internal async Task<string> RouteAsync(string matchId) =>
             (await session.SendAsync("GET", "v1/route?match=" + Escape(matchId), about: matchId)).Text("url");
 
-        internal Task<Place> RenewAsync(string matchId, string game = "", bool watch = false) =>
-            AskAsync(watch ? "v1/watch" : "v1/join", session.Body(("match_id", matchId)), game, about: matchId);
+        internal Task<Place> RenewAsync(string matchId, RawJson? options, string game = "", bool watch = false) =>
+            AskAsync(watch ? "v1/watch" : "v1/join", WishWith(options, ("match_id", matchId)), game, about: matchId);
 
         /// <summary>Notes that a node has a match, or stands by for it.</summary>
         internal void NoteNode(string matchId, string url) => session.Nodes.Note(matchId, url);
@@ -372,8 +398,13 @@ namespace Overtime
             TokensChanged?.Invoke();
         }
 
-        private Task<Place> PlaceAsync(string path, string body, string game = "", string about = "") =>
-            InOrder(AskAsync(path, body, game, ReplaceWait(null, CancellationToken.None), about));
+        private Request Wish(params (string, object?)[] members) => WishWith(Options, members);
+
+        private Request WishWith(RawJson? options, params (string, object?)[] members) =>
+            new(session.Body(members.Append(("options", options)).ToArray()), options);
+
+        private Task<Place> PlaceAsync(string path, Request wish, string game = "", string about = "") =>
+            InOrder(AskAsync(path, wish, game, ReplaceWait(null, CancellationToken.None), about));
 
         private void EndWaits(string token)
         {
@@ -404,7 +435,7 @@ namespace Overtime
         }
 
         /// <summary>Returns null if the player has no seat in these games. It throws rather than miss one.</summary>
-        private async Task<Place?> FindHeldSeatAsync(string[] games)
+        private async Task<Place?> FindHeldSeatAsync(string[] games, string optionsGame, RawJson? options)
         {
             if (games.Length == 0 || session.Token.Length == 0) return null;
             for (int left = Listings - 1; ; left--)
@@ -415,7 +446,7 @@ namespace Overtime
                 {
                     try
                     {
-                        return await RenewAsync(seat.MatchId, seat.Game);
+                        return await RenewAsync(seat.MatchId, seat.Game == optionsGame ? options : null, seat.Game);
                     }
                     catch (ServerException e) when (e.Status is 403 or 404 or 409 && !e.IsOutdated)
                     {
@@ -428,17 +459,17 @@ namespace Overtime
         }
 
         private async Task<Place> AskAsync(
-            string path, string body, string game, LineWait? wait = null, string about = "") =>
+            string path, Request wish, string game, LineWait? wait = null, string about = "") =>
             ToPlace(await (path switch
             {
                 "v1/quickplay" or "v1/rooms" or "v1/enter" when wait != null => wait.RunAsync((query, once, abort) =>
-                    Regions.PostAsync(path + query, body, once, game, cancel: abort)),
+                    Regions.PostAsync(path + query, wish.Body, once, game, cancel: abort)),
                 "v1/join" when wait is { IsShown: true } => wait.RunAsync((query, once, abort) =>
-                    session.AsPlayerAsync("POST", path + query, body, once, game, about, abort)),
-                _ => session.AsPlayerAsync("POST", path, body, game: game, about: about),
-            }));
+                    session.AsPlayerAsync("POST", path + query, wish.Body, once, game, about, abort)),
+                _ => session.AsPlayerAsync("POST", path, wish.Body, game: game, about: about),
+            }), wish.Options);
 
-        private Place ToPlace(JsonObject answer)
+        private Place ToPlace(JsonObject answer, RawJson? options)
         {
             NoteNode(answer.Text("match_id"), answer.Text("url"));
             try
@@ -451,6 +482,7 @@ namespace Overtime
                     Region = answer.Text("region"),
                     StableId = Profile.StableIdOf(answer),
                     IsSpectator = answer.Flag("spectator"),
+                    Options = options,
                     Issuer = this,
                 };
             }
@@ -458,6 +490,16 @@ namespace Overtime
             {
                 throw new ServerException($"the server sent an invalid place: {e.Message}", 200, "");
             }
+        }
+
+        /// <summary>The body of a request for a place, and the player's options in it.</summary>
+        private readonly struct Request
+        {
+            public Request(string body, RawJson? options) => (Body, Options) = (body, options);
+
+            public string Body { get; }
+
+            public RawJson? Options { get; }
         }
     }
 }

@@ -108,14 +108,14 @@ namespace Overtime
 
         /// <summary>Repeats a request as the player through transient failures.</summary>
         public async Task<JsonObject> PatientlyAsync(
-            string method, string path, string about, CancellationToken cancel)
+            string method, string path, string about, CancellationToken cancel, string? body = null, string game = "")
         {
             for (var failing = Stopwatch.StartNew(); ;)
             {
                 cancel.ThrowIfCancellationRequested();
                 try
                 {
-                    Task<JsonObject> request = AsPlayerAsync(method, path, about: about, abort: cancel);
+                    Task<JsonObject> request = AsPlayerAsync(method, path, body, false, game, about, cancel);
                     return await await UnlessCancelled(request, cancel);
                 }
                 catch (ServerException e) when (e.IsTransient && failing.Elapsed < FailurePatience)

@@ -48,6 +48,7 @@ var give_up_after := 300.0
 var server: OvertimeServer
 var match_id := ""
 var is_spectator := false
+var options := {} # that the player has brought to this match
 ## Returns the tick, view hash and last message that a resume continues from.
 var progress: Callable
 ## Silence before this time does not count, because the match is quiet.
@@ -338,6 +339,7 @@ func _follow(socket: Socket, address: String) -> bool:
 	token = socket.onward_token
 	resume_token = ""
 	match_id = socket.onward_match
+	options = {} # its game may declare other ones
 	_epoch = 0
 	_lost_at = _now
 	_renewed = false
@@ -555,7 +557,7 @@ func _try_another_token(code: int, text: String) -> void:
 		return
 	_renewed = true
 	_close_all()
-	var place := await server._renew(match_id, "", is_spectator)
+	var place := await server._renew(match_id, options, "", is_spectator)
 	if place.error:
 		end(Code.OUTDATED if place.error.is_outdated else code, place.error.text)
 	elif place.match_id != match_id: # the player was transferred meanwhile; entering again leads there

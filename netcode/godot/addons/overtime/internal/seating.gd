@@ -191,6 +191,7 @@ func _return_to_earlier(refusal: OvertimeError) -> void:
 	var connection := reset()
 	connection.server = earlier.server
 	connection.match_id = earlier.match_id
+	connection.options = earlier.options
 	connection.tls = earlier.tls
 	_is_named = true
 	start(connection, earlier.url, earlier.token, earlier.resume_token)
@@ -204,6 +205,7 @@ func _take(connection: Connection, place: OvertimePlace) -> bool:
 	connection.server = place.server
 	connection.match_id = place.match_id
 	connection.is_spectator = place._is_spectator
+	connection.options = place._options
 	if connection == current:
 		place_game = place.game
 		_is_named = place._is_named

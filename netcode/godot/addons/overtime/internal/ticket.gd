@@ -47,6 +47,21 @@ func wait() -> Answer:
 	return ticket
 
 
+## Brings the player's options to the assigned seat, through transient failures.
+func join(place: OvertimePlace, options: Dictionary) -> Answer:
+	var json := _session.body({"match_id": place.match_id, "options": options})
+	var began := Time.get_ticks_msec()
+	while not _cancelled:
+		var answer := await _session.as_player(
+				Session.POST, "v1/join", json, false, place.game, _aborted, place.match_id)
+		if _cancelled:
+			break
+		if not answer.error or not answer.error.is_transient or Time.get_ticks_msec() - began > PATIENCE_MS:
+			return answer
+		await _session.sleep(PAUSE)
+	return Answer.new(OvertimeError.new("you have left the queue", 0, "cancelled"))
+
+
 ## Ends the wait, because the player with this token signs out or is deleted.
 func abandon(token: String) -> void:
 	_owner = token

@@ -17,6 +17,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
 	"github.com/overtime-server/overtime/cluster/internal/base/text"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/member"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
@@ -332,7 +333,7 @@ type Config struct {
 
 	devURL string // where overtime dev takes players' connections, for the admin API's answers; "" outside of it
 
-	devRoutes func(inside.Look) []admin.Route // those that the admin API has only under overtime dev; may be nil
+	devRoutes func(*host.Host) []admin.Route // those that the admin API has only under overtime dev; may be nil
 }
 
 // Webhook configures the delivery of match results to a backend. Each result is delivered at least once, in no

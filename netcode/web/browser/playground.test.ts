@@ -226,6 +226,20 @@ test('a full match has a seat for whoever comes after a leaver', async () => {
   await shows('Player 13', /full/);
 });
 
+test('a player brings the options of the form through the door, and the server shows the listing', async () => {
+  await newMatch({ Players: 1, Bots: 0, Spectators: 0, Lead: 7 });
+  await shows(first, /points 7/);
+  await shows(server, /listing {seated 1}/);
+  const lead = page.getByRole('group', { name: 'Options' }).getByLabel('Lead');
+  await lead.fill('10');
+  await press(page, 'Add a player');
+  await shows(second, /the door refuses: a lead has up to 9 points/);
+  await lead.fill('3');
+  await press(card(second), 'Come back');
+  await shows(first, /points 3/);
+  await shows(server, /listing {seated 2}/);
+});
+
 test('a production server has no playground', async () => {
   const production = await Server.start(0);
   try {

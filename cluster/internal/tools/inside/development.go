@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/overtime-server/overtime/cluster/admin"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/game"
 	"github.com/overtime-server/overtime/game/literals"
 )
@@ -61,12 +62,9 @@ type Settings struct {
 	EmptyAfter, RecordLast                        *time.Duration
 
 	DevURL, DevReplays *string
-	DevRoutes          *func(Look) []admin.Route
+	DevRoutes          *func(*host.Host) []admin.Route
 	Ahead              *map[string]string
 
 	// Unpublish clears the node's public addresses and certificates.
 	Unpublish func()
 }
-
-// Look is host.Host.Look: it calls f between two ticks of a match of the node.
-type Look func(ctx context.Context, id string, f func(tick uint32, world game.Match)) error

@@ -28,6 +28,7 @@ var playgroundCalls = []string{
 	"POST /v1/matches", "GET /v1/matches/{id}", "DELETE /v1/matches/{id}", "GET /v1/matches/{id}/state",
 	"POST /v1/matches/{id}/tokens", "POST /v1/matches/{id}/pause", "POST /_dev/games/{game}/room",
 	"GET /_dev/matches/{id}/timers", "POST /_dev/matches/{id}/skip",
+	"POST /_dev/matches/{id}/door", "GET /_dev/matches/{id}/listing",
 }
 
 // routePlayground adds the playground, which only the developer may use: it shows every secret of a match.

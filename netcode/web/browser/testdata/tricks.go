@@ -40,6 +40,8 @@ type Match struct {
 
 type Settings struct{ Cards int32 }
 
+type Entry struct{ Lead int32 }
+
 type Input struct {
 	Knock bool `input:"press"`
 	Lean  float64
@@ -73,9 +75,15 @@ func Game() game.Def {
 			}
 			return nil
 		}),
-		Join: func(m *Match, _ *structs.Tick, p game.Player) {
-			m.Players = append(m.Players, Player{Number: p.Number})
-		},
+		Options: structs.Options(Entry{}, func(_ *Match, _ game.Visitor, e Entry) error {
+			if e.Lead > 9 {
+				return errors.New("a lead has up to 9 points")
+			}
+			return nil
+		}, func(m *Match, _ *structs.Tick, p game.Player, e Entry) {
+			m.Players = append(m.Players, Player{Number: p.Number, Points: e.Lead})
+		}),
+		Listing: func(m *Match) any { return map[string]int{"seated": len(m.Players)} },
 		Leave: func(m *Match, _ *structs.Tick, n uint32) {
 			m.Players = slices.DeleteFunc(m.Players, func(p Player) bool { return p.Number == n })
 		},

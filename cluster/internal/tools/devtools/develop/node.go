@@ -15,6 +15,7 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/address"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/nodes/files"
 	"github.com/overtime-server/overtime/cluster/internal/storage/store"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
@@ -42,7 +43,7 @@ func (o *Order) adapt(ctx context.Context, cfg inside.Settings) (context.Context
 		cfg.Env.Ahead = clock.Leads()
 	}
 	own := *cfg.Games
-	*cfg.DevRoutes = func(look inside.Look) []admin.Route { return playgroundRoutes(own, look, clock) }
+	*cfg.DevRoutes = func(h *host.Host) []admin.Route { return playgroundRoutes(own, h, clock) }
 	*cfg.Games = slices.Clone(*cfg.Games)
 	for i := range *cfg.Games {
 		if g := &(*cfg.Games)[i]; g.Worlds && (*cfg.Store == "" || strings.EqualFold(*cfg.Store, "off")) {

@@ -10,17 +10,19 @@ import (
 
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/cluster/internal/players/playerapi"
 	"github.com/overtime-server/overtime/cluster/internal/tools/contract"
 	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
 	"github.com/overtime-server/overtime/game"
+	"github.com/overtime-server/overtime/game/loop"
 )
 
 // playgroundRoutes returns what the command's playground needs of a program besides the admin API. The games are the
 // author's own definitions, not those of Guard. clock is nil if no game has one.
-func playgroundRoutes(games []game.Def, look inside.Look, clock *Clock) []admin.Route {
+func playgroundRoutes(games []game.Def, h *host.Host, clock *Clock) []admin.Route {
 	p := playground(games)
-	return append(timers{look, clock}.routes(),
+	return append(slices.Concat(timers{h, clock}.routes(), entrance{h}.routes()),
 		admin.Op("listDevGames", "GET /_dev/games", http.StatusOK, "Describe the games", p.list),
 		admin.Op("getDevTypes", "GET /_dev/games/{game}/types/{lang}", http.StatusOK, "Generate types", p.types),
 		admin.Op("checkDevRoom", "POST /_dev/games/{game}/room", http.StatusOK, "Call Def.Room", p.room),
@@ -45,6 +47,8 @@ type gameInfo struct {
 	Rooms    bool              `json:"rooms"`                   // it has Def.Room
 	Settings string            `json:"settings,omitempty"`      // the defaults, as JSON
 	Room     string            `json:"room_settings,omitempty"` // those of a room for which nothing is asked
+	Options  string            `json:"options,omitempty"`       // the defaults of a player's, as JSON
+	Listing  bool              `json:"listing"`                 // it has Def.Listing
 	Shown    map[string]string `json:"shown,omitempty"`         // see described
 	Contract string            `json:"contract"`                // as "types --lang json" prints it
 }
@@ -60,7 +64,11 @@ func (p playground) list(c *admin.Call, _ struct{}) (list gameList, _ error) {
 		set, _ := inside.LiteralsOf(c, def) // while the source has an error, enums are plain numbers and texts
 		info := gameInfo{
 			Name: def.Name, Seats: def.WithDefaults().Seats, Named: def.Named != nil,
-			Rooms: def.Room != nil, Contract: string(contract.JSON(def, set)),
+			Rooms: def.Room != nil, Listing: def.Listing != nil, Contract: string(contract.JSON(def, set)),
+		}
+		if def.Options != nil {
+			defaults, _ := def.Options([]byte(loop.NoOptions)) // there is nothing to refuse
+			info.Options = string(defaults)
 		}
 		if def.Unstarted != nil {
 			m, _ := def.Unstarted(game.Setup{})

@@ -11,7 +11,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/admin"
 	"github.com/overtime-server/overtime/cluster/internal/base/sandbox"
 	"github.com/overtime-server/overtime/cluster/internal/base/vocab"
-	"github.com/overtime-server/overtime/cluster/internal/tools/inside"
+	"github.com/overtime-server/overtime/cluster/internal/matches/host"
 	"github.com/overtime-server/overtime/game"
 )
 
@@ -29,7 +29,7 @@ type timed interface {
 
 // timers lists the timers of matches under Guard, and skips to the next.
 type timers struct {
-	look  inside.Look
+	host  *host.Host
 	clock *Clock // nil if no game has one
 }
 
@@ -40,7 +40,7 @@ func (t timers) routes() []admin.Route {
 	}
 }
 
-type timersRequest struct {
+type matchRequest struct {
 	ID string `path:"id" min:"1" max:"64"`
 }
 
@@ -56,7 +56,7 @@ type timerInfo struct {
 	Date    game.Time `json:"date,omitempty"` // of a timer for a date
 }
 
-func (t timers) list(c *admin.Call, in timersRequest) (timerList, error) {
+func (t timers) list(c *admin.Call, in matchRequest) (timerList, error) {
 	list, _, err := t.read(c, in.ID)
 	return list, err
 }
@@ -66,7 +66,7 @@ func (t timers) read(ctx context.Context, id string) (timerList, *guarded, error
 	list := timerList{Timers: []timerInfo{}}
 	var g *guarded
 	now := t.clock.Now().UnixMilli()
-	err := t.look(ctx, id, func(tick uint32, world game.Match) {
+	err := t.host.Look(ctx, id, func(tick uint32, world game.Match) {
 		g, _ = world.(*guarded)
 		m, ok := sandbox.Own(world).(timed)
 		if !ok || g == nil {
@@ -89,7 +89,7 @@ func (t timers) read(ctx context.Context, id string) (timerList, *guarded, error
 }
 
 // skip lets the next timer fire. For a date, that takes a jump of the clock, which all matches share.
-func (t timers) skip(c *admin.Call, in timersRequest) (admin.Nothing, error) {
+func (t timers) skip(c *admin.Call, in matchRequest) (admin.Nothing, error) {
 	list, g, err := t.read(c, in.ID)
 	switch {
 	case err != nil:

@@ -10,6 +10,10 @@ export interface Description {
   readonly rooms: boolean;
   readonly settings?: string;
   readonly room_settings?: string;
+  /** The defaults of a player's options, as JSON; absent if the game declares none. */
+  readonly options?: string;
+  /** Whether the game has a listing for the list of public rooms. */
+  readonly listing: boolean;
   /** The path for clients of each field of the server's state; '' if they never get it. Absent in a game on rows. */
   readonly shown?: Readonly<Record<string, string>>;
   readonly contract: string;

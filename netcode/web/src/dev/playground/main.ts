@@ -36,7 +36,7 @@ async function newMatch(): Promise<void> {
   const { game } = setup;
   const [sitting, players, spectators] = await setup.create();
   table?.close();
-  const next = (table = new Table(sitting, game));
+  const next = (table = new Table(sitting, game, setup.optionsFor));
   await next.add(false, players);
   await next.add(true, spectators);
 }
@@ -45,7 +45,7 @@ async function newMatch(): Promise<void> {
 async function open(): Promise<void> {
   const sitting = JSON.parse(sessionStorage.getItem(STORED) ?? 'null') as Sitting | null;
   const game = (await loadGames(sitting?.game)).find((g) => g.about.name === sitting?.game);
-  const earlier = sitting && game && new Table(sitting, game);
+  const earlier = sitting && game && new Table(sitting, game, setup.optionsFor);
   const runs = earlier && (await earlier.poll().then(() => !earlier.ended, () => false));
   void acting(runs ? () => (table = earlier).seatAll() : newMatch)();
 }

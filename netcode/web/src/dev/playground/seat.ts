@@ -24,6 +24,8 @@ export interface Occupant {
 export interface Host {
   readonly id: string;
   readonly game: Game;
+  /** The options that a player brings now, as JSON; '' for the defaults. */
+  optionsFor(game: Game): string;
   /** Has the tab remember the occupants. */
   save(): void;
   /** A seat has received a message, which was sent between two ticks. show makes a line's content. */
@@ -93,10 +95,15 @@ export class Seat {
     this.entering = true;
     try {
       const id = `playground-${who.number}`;
-      const renew = async () => {
-        const players = [{ id, name: who.name, team: who.team, spectator: who.spectator }];
+      const player = { id, name: who.name, team: who.team, spectator: who.spectator };
+      const options = host.optionsFor(host.game);
+      const renew = async (isNew = true) => {
+        // Options never enter a token. The match keeps them for the connection.
+        if (host.game.about.options && isNew) {
+          await call('POST', `_dev/matches/${host.id}/door`, { ...player, options });
+        }
         const path = `v1/matches/${host.id}/tokens`;
-        const { tokens } = await call<{ tokens: Record<string, string> }>('POST', path, { players });
+        const { tokens } = await call<{ tokens: Record<string, string> }>('POST', path, { players: [player] });
         return { url: network.url, token: tokens[id]! };
       };
       const network = await call<Network>('POST', `seats/${who.number}`);
@@ -105,7 +112,7 @@ export class Seat {
         who.resume = resume;
         host.save();
       };
-      const place = await renew();
+      const place = await renew(!who.resume);
       if (!this.el.isConnected) return; // another match has begun meanwhile
       delete who.away;
       this.failure = '';

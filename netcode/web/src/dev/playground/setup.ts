@@ -1,4 +1,4 @@
-// The form for a new match.
+// The form for a new match, and for the options of its players.
 
 import { call } from './api.js';
 import type { Game } from './game.js';
@@ -7,10 +7,34 @@ import type { Sitting } from './table.js';
 
 const field = (id: string) => byId<HTMLInputElement>(id);
 
-export class Setup {
-  private games: Game[] = [];
+/** An editor for JSON that has defaults. */
+class Wishes {
   private defaults = '';
   private editor = new Editor(null);
+
+  constructor(private readonly parent: HTMLElement) {}
+
+  /** Keeps what was entered, unless the defaults are other ones. */
+  show(defaults: string): void {
+    if (defaults === this.defaults) return;
+    this.defaults = defaults;
+    this.editor = new Editor(parse(defaults));
+    this.parent.replaceChildren(this.editor.el);
+  }
+
+  /** What differs from the defaults, as a player would ask for it; '' if nothing does. */
+  asked(): string {
+    const [value, defaults] = [this.editor.read(), parse(this.defaults)];
+    if (!(value instanceof Map)) return stringify(value);
+    const changed = members(value).filter(([name, x]) => stringify(x) !== stringify(at(defaults, name) ?? null));
+    return changed.length > 0 ? stringify(new Map(changed)) : '';
+  }
+}
+
+export class Setup {
+  private games: Game[] = [];
+  private readonly settings = new Wishes(byId('editor'));
+  private readonly options = new Wishes(byId('options-editor'));
   private readonly menu = byId<HTMLSelectElement>('game');
 
   constructor() {
@@ -42,19 +66,13 @@ export class Setup {
     const ofRoom = this.isRoom && about.room_settings !== '{}' && about.room_settings;
     const defaults = ofRoom || about.settings || '{}';
     byId('settings').hidden = defaults === '{}' && !!about.shown && !about.rooms;
-    if (defaults === this.defaults) return;
-    this.defaults = defaults;
-    this.editor = new Editor(parse(defaults));
-    byId('editor').replaceChildren(this.editor.el);
+    this.settings.show(defaults);
+    byId('options').hidden = !about.options;
+    this.options.show(about.options ?? '{}');
   }
 
-  /** The settings that differ from the defaults, as a player would ask for them; '' if there are none. */
-  private asked(): string {
-    const [value, defaults] = [this.editor.read(), parse(this.defaults)];
-    if (!(value instanceof Map)) return stringify(value);
-    const changed = members(value).filter(([name, x]) => stringify(x) !== stringify(at(defaults, name) ?? null));
-    return changed.length > 0 ? stringify(new Map(changed)) : '';
-  }
+  /** The options of the next player who sits down in a game, as JSON; '' for the defaults. */
+  readonly optionsFor = (game: Game): string => (game.about.name === this.game.about.name ? this.options.asked() : '');
 
   /** Creates the match, and returns it with the numbers of players and spectators that are to sit down. */
   async create(): Promise<[Sitting, players: number, spectators: number]> {
@@ -64,7 +82,7 @@ export class Setup {
     if (players + bots > seats) throw new Error(`${game} has ${seats} seats for players and bots together`);
     if (bots > 0 && players === 0) throw new Error('bots join only a match with a player');
     const name = named ? field('name').value : '';
-    let settings = name ? '' : this.asked();
+    let settings = name ? '' : this.settings.asked();
     if (this.isRoom && !name) {
       ({ settings } = await call<{ settings: string }>('POST', `_dev/games/${game}/room`, { settings }));
     }

@@ -49,18 +49,20 @@ export class Table implements Host {
   private seats: Seat[] = [];
   private closed = false;
   private state: unknown;
+  private listing: unknown;
   private readonly tree = new Tree();
+  private readonly listed = new Tree();
   private readonly roster = new Tree();
   private readonly log = new Log();
   private readonly deliveries = new Deliveries<Seat>();
   /** The lines of a message: that of the server's log, and those of the seats. */
   private readonly lines = new WeakMap<Delivery<Seat>, { to: HTMLElement; own: HTMLElement[] }>();
 
-  constructor(private readonly sitting: Sitting, public game: Game) {
+  constructor(private readonly sitting: Sitting, public game: Game, readonly optionsFor: (game: Game) => string) {
     this.id = sitting.id;
     this.timers = new Timers(this.id);
     byId('seats').replaceChildren();
-    byId('truth').replaceChildren(this.timers.el, this.tree.el, this.roster.el, this.log.el);
+    byId('truth').replaceChildren(this.timers.el, this.tree.el, this.listed.el, this.roster.el, this.log.el);
   }
 
   get ended(): boolean {
@@ -115,7 +117,7 @@ export class Table implements Host {
     text(to, ` → ${mark || seats < 2 ? delivery.seats.map((s) => s.who.name).join(', ') : 'every seat'}`);
   }
 
-  /** Asks the server for the match, its timers and its state. */
+  /** Asks the server for the match, its timers, its state and its listing. */
   async poll(): Promise<void> {
     if (this.ended) return;
     this.match = await call<Match>('GET', `v1/matches/${this.id}`);
@@ -123,10 +125,16 @@ export class Table implements Host {
     try {
       const answer = parse(await request('GET', `v1/matches/${this.id}/state`));
       this.state = plain(at(answer, 'state')) ?? { state: 'the game has its own save format' };
+      this.listing = this.game.about.listing ? await this.readListing() : undefined;
     } catch (err) {
       if (err instanceof Refusal && err.status === 400) this.state = { state: err.message }; // it is too large
       else if (!this.ended && !(err instanceof Refusal && err.status === 409)) throw err;
     }
+  }
+
+  /** What the list of public rooms would show, or why it would show nothing. */
+  private async readListing(): Promise<unknown> {
+    return plain(parse(await request('GET', `_dev/matches/${this.id}/listing`)));
   }
 
   async pause(): Promise<void> {
@@ -149,6 +157,7 @@ export class Table implements Host {
     }
     this.timers.draw();
     this.tree.show(this.state, serverLens(game));
+    this.listed.show(this.listing ?? {}, clientLens(game, ''));
     this.roster.show(teams(match?.roster), clientLens(game, 'roster'));
     if (!match) return;
     const state = match.state === 'ended' ? 'between rounds' : match.state;

@@ -1,4 +1,4 @@
-import { type AnyGame, Client, type GameTypes, type Member, type Options, type OwnMatch, type Place, type Server, type Status, type TypedMatch } from './overtime.js';
+import { type AnyGame, Client, type GameTypes, type Member, type Options, type OwnMatch, type Place, type RoomPage, type RoomQuery, type Server, type Status, type TypedMatch } from './overtime.js';
 /** What useMatch returns. */
 export interface MatchHandle<G extends GameTypes> {
     /** For send and call; undefined until a place in a match is found. */
@@ -42,5 +42,10 @@ export declare function useRoster<G extends GameTypes>(match: TypedMatch<G> | un
  * visible, and every 5 s while there is a seat or no answer.
  */
 export declare function useHeldSeats(server: Server): readonly OwnMatch[];
+/**
+ * Follows a page of the public rooms while the component is mounted; see Server.followRooms. It is undefined until the
+ * server has answered the present query, which may be a new object in each render.
+ */
+export declare function useRooms<L = unknown, S = unknown>(server: Server, query?: Omit<RoomQuery<L, S>, 'signal'>): RoomPage<L, S> | undefined;
 /** Calls the latest handler for each message of a type, once each. */
 export declare function useMessage<G extends GameTypes, K extends keyof G['messages'] & string>(match: TypedMatch<G> | undefined, type: K, handler: (message: G['messages'][K], confirmed: Promise<G['messages'][K] | undefined>) => void): void;

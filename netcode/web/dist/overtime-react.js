@@ -169,6 +169,16 @@ export function useHeldSeats(server) {
     }, [server]);
     return seats;
 }
+/**
+ * Follows a page of the public rooms while the component is mounted; see Server.followRooms. It is undefined until the
+ * server has answered the present query, which may be a new object in each render.
+ */
+export function useRooms(server, query = {}) {
+    const [found, setFound] = useState();
+    const key = JSON.stringify(query, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+    useEffect(() => server.followRooms(query, (page) => setFound({ server, key, page })), [server, key]);
+    return found?.server === server && found.key === key ? found.page : undefined;
+}
 /** Calls the latest handler for each message of a type, once each. */
 export function useMessage(match, type, handler) {
     const latest = useRef(handler);

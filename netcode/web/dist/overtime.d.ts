@@ -863,6 +863,8 @@ interface QueueStatus {
 interface QueueOptions {
     /** Name to show. */
     name?: string;
+    /** See SeatOptions.options. They are sent once the match is found, so an error in them shows only then. */
+    options?: object | undefined;
     /** Code of a room that the player is in. Each of its players must call queue with it. */
     party?: string | undefined;
     /** Round-trip time to each region, ms; by default it is measured, see Server.region. */
@@ -891,11 +893,20 @@ interface RegionLatency {
     /** The round-trip time; 60000 if the region did not answer. */
     readonly latencyMs: number;
 }
-interface RoomOptions extends WaitOptions {
+/** What a player brings to any match. */
+interface SeatOptions extends WaitOptions {
+    /** Name to show. */
+    name?: string;
+    /**
+     * The player's options, of the type that the game declares, such as a character or a room's password. They have up
+     * to 256 bytes as JSON. A player who returns to a held seat keeps the first ones. The client holds them in memory
+     * only, so pass them again after a reload.
+     */
+    options?: object | undefined;
+}
+interface RoomOptions extends SeatOptions {
     /** Which game; the server's first by default. */
     game?: string;
-    /** The player's name. */
-    name?: string;
     /** Whether the room shows in Server.rooms. */
     public?: boolean;
     /** At most the game's own number, which is the default. */
@@ -903,26 +914,40 @@ interface RoomOptions extends WaitOptions {
     /** Sent as JSON; the game's Def.Room must accept them. */
     settings?: unknown;
 }
-interface JoinCodeOptions extends WaitOptions {
+interface JoinCodeOptions extends SeatOptions {
     /** A room's code or invite link, as the player typed or pasted it. */
     code: string;
-    /** Name to show. */
-    name?: string;
+}
+/** Selects a page of the public rooms. L is the type of the game's listing, and S that of its public settings. */
+interface RoomQuery<L = unknown, S = unknown> extends PageOptions {
+    /** All games by default. */
+    game?: string;
+    /** Keeps the rooms whose listing has these values, such as { phase: 'lobby' }. */
+    listing?: Partial<NoInfer<L>> | undefined;
+    /** Keeps the rooms whose public settings have these values. */
+    settings?: Partial<NoInfer<S>> | undefined;
+}
+interface FollowOptions<L = unknown, S = unknown> extends RoomQuery<L, S> {
+    /** Is told of each failed request. The next page is then reported even if it is unchanged. */
+    onError?: (error: ServerError) => void;
 }
 /** A public room with a free seat. */
-interface Room {
+interface Room<L = unknown, S = unknown> {
     readonly code: string;
     readonly game: string;
     /** Name of the player who has been there longest: show it as text, never as HTML. */
     readonly host: string;
     readonly players: number;
     readonly seats: number;
-    readonly settings?: unknown;
+    /** The settings that are shown to all; absent if there are none, or more than 256 bytes. */
+    readonly settings?: S;
+    /** What the game's function listing has returned; absent if it has none. */
+    readonly listing?: L;
     /** Absent if the room's node has none. */
     readonly region?: string;
 }
-interface RoomPage {
-    readonly rooms: readonly Room[];
+interface RoomPage<L = unknown, S = unknown> {
+    readonly rooms: readonly Room<L, S>[];
     /** Absent after the last page. */
     readonly next?: string;
 }
@@ -984,11 +1009,14 @@ interface ServerOptions {
     singleUrl?: boolean;
     fetch?: Fetch;
 }
-interface PlayOptions extends WaitOptions {
+interface PlayOptions extends SeatOptions {
     /** Which game; the server's first by default. */
     game?: string;
-    /** Name to show. */
-    name?: string;
+    /**
+     * Quickplay leads to a match with these settings, in a game with Def.QuickplaySettings. They are sent as JSON, and
+     * the game's Def.Room must accept them. A match that is entered by its name has its own.
+     */
+    settings?: unknown;
 }
 interface EnterOptions extends PlayOptions {
     /** The name of a match, in a game with Def.Named. All who enter a name meet in one match. */
@@ -1001,11 +1029,9 @@ interface EnterOptions extends PlayOptions {
      */
     rejoin?: readonly string[];
 }
-interface JoinOptions extends WaitOptions {
+interface JoinOptions extends SeatOptions {
     /** Id of the match. */
     match: string;
-    /** Name to show. */
-    name?: string;
 }
 /** A place in a match, for connect. */
 interface Place extends Options {
@@ -1061,12 +1087,12 @@ declare class Server {
      * missed the end is led to the result, once. Place.fallback says why it has skipped an invitation. Calls at the same
      * time, as in React's StrictMode, get the same guest and seat. With matchName, it leads to the match of that name. A
      * seat that transfers have led to counts as one in the match where they began, but not for a name while a client of
-     * this page plays on it.
+     * this page plays on it. A seat from quickplay counts only with the same settings.
      *
      * In a game with Def.Renames, a name renames a player who has a seat. A client that plays on it need not reconnect.
      */
     enter(o?: EnterOptions): Promise<Place>;
-    /** A place in a match that has room, or in a new one. */
+    /** A place in a match that has room and the same settings, or in a new one. */
     quickplay(o?: PlayOptions): Promise<Place>;
     /**
      * A place in a room, in a match that quickplay made, or in one in which the player has a seat. If that match has
@@ -1078,10 +1104,16 @@ declare class Server {
     watch(o: JoinOptions | JoinCodeOptions): Promise<Place>;
     /** Creates a room and returns the player's place in it, which has the code and the link for others. */
     createRoom(o?: RoomOptions): Promise<Place>;
-    /** A page of the public rooms that have a free seat. */
-    rooms(o?: PageOptions & {
-        game?: string;
-    }): Promise<RoomPage>;
+    /**
+     * A page of the public rooms that have a free seat. Name the types of the game's listing and of its public settings
+     * to have them checked: rooms<Listing>({ listing: { phase: 'lobby' } }).
+     */
+    rooms<L = unknown, S = unknown>(o?: RoomQuery<L, S>): Promise<RoomPage<L, S>>;
+    /**
+     * Calls onChange with a page as rooms returns it, at first and within four seconds of each change. It polls, goes on
+     * after failures, and rests while the tab is hidden. The function that it returns stops it, as does the signal.
+     */
+    followRooms<L = unknown, S = unknown>(o: FollowOptions<L, S>, onChange: (page: RoomPage<L, S>) => void): () => void;
     /**
      * Measures the latency to each region, for a menu that sets region. It takes up to two seconds, or more while the
      * game loads. The nearest is first, and the list is empty if the server has nothing to choose from.
@@ -1142,20 +1174,23 @@ declare class Server {
      * A place from a handler of the game's own (Config.Handler), which answers a POST to this path with what Node.Place returned. The same player asks
      * every time, so that they have the same seat after a reload.
      */
-    from(path: string, o?: Omit<PlayOptions, 'game'>): Promise<Place>;
+    from(path: string, o?: Omit<SeatOptions, 'options'>): Promise<Place>;
     /**
      * Calls a route of the game's own (Config.Handler) as the player, who is a new guest if need be: with POST if there
      * is a body, else with GET. Body and result are JSON; the result of an empty response is undefined.
      */
-    fetch<T = unknown>(path: string, body?: object, o?: Omit<PlayOptions, 'game'>): Promise<T>;
+    fetch<T = unknown>(path: string, body?: object, o?: Omit<SeatOptions, 'options'>): Promise<T>;
     /**
      * A place in the match of an invite link, by default the page's address. Undefined if that is no invite link, or if
      * its match is over, is locked or has kicked the player. A player who missed the end is led to the result, once. To
      * learn the reason, pass the result of invitation to join, which throws it.
      */
-    joinLink(href?: string, o?: Omit<PlayOptions, 'game'>): Promise<Place | undefined>;
-    /** The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over. */
-    resume(): Promise<Place | undefined>;
+    joinLink(href?: string, o?: SeatOptions): Promise<Place | undefined>;
+    /**
+     * The seat that this tab had before it was loaded anew; undefined if it had none, gave it up, or the match is over.
+     * The options are sent only if the seat and its token have expired, so that the client has to join again.
+     */
+    resume(o?: Pick<SeatOptions, 'options'>): Promise<Place | undefined>;
     /** Where a match is played now. */
     route(match: string): Promise<string>;
 }
@@ -1197,6 +1232,11 @@ interface LocalPlayer {
     /** By default the game decides. */
     readonly team?: number;
 }
+/** A player who asks for a seat. */
+interface LocalVisitor extends LocalPlayer {
+    /** See SeatOptions.options. */
+    readonly options?: object | undefined;
+}
 /** A match that runs in this browser. */
 interface LocalMatch {
     /** Whether it is the stored match. */
@@ -1206,7 +1246,7 @@ interface LocalMatch {
     /** The part of the match that never changes, as fetchMap returns it. */
     readonly map: unknown;
     /** Returns a place for connect: the player's seat, or a new one. */
-    enter(player?: LocalPlayer): Promise<Place>;
+    enter(player?: LocalVisitor): Promise<Place>;
     /** Pauses the match, or lets it go on. It is also paused while the tab is hidden, or nobody is connected. */
     pause(on: boolean): void;
     /** Stores the match, and ends it and its clients. The next call of local continues it. */
@@ -1237,6 +1277,10 @@ interface QuickplayOptions extends WaitOptions {
     token?: string;
     /** Name to show, if the server lets guests choose. */
     name?: string;
+    /** See SeatOptions.options. */
+    options?: object | undefined;
+    /** See PlayOptions.settings. */
+    settings?: unknown;
     /** The version of the game that this page was built for; see ServerOptions. */
     clientVersion?: number;
 }
@@ -1390,4 +1434,4 @@ declare class TypedMatch<G extends GameTypes = AnyGame> {
     /** Calls f whenever a round ends. Returns how to stop that. */
     onResult(f: (result: G['result']) => void): () => void;
 }
-export { type Account, type Features, type SignInOptions, type SignInResult, showAnnouncements, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, local, preloadLocal, type LocalMatch, type LocalOptions, type LocalPlayer, type LocalTrouble, hasServer, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };
+export { type Account, type Features, type SignInOptions, type SignInResult, showAnnouncements, type Board, type BoardEntry, type BoardOptions, type PageOptions, type Profile, type RatingChange, type ReportOptions, type QueueOptions, type QueueStatus, type ReadyCheck, type RegionLatency, type FollowOptions, type JoinCodeOptions, type OwnMatch, type OwnResult, type Room, type RoomOptions, type RoomPage, type RoomQuery, type SeatOptions, Backoff, type BackoffOptions, FrameError, type Row, Client, connect, type Action, actionFor, closeText, type AnyKinds, type End, type Events, type Kinds, type Moved, type Onward, type Options, type RowOf, type CorrectionSizes, type Foresight, type SentAhead, type Own, ServerError, type Fallback, invitation, type Store, type Field, type Kind, describeWait, type WaitOptions, local, preloadLocal, type LocalMatch, type LocalOptions, type LocalPlayer, type LocalTrouble, type LocalVisitor, hasServer, type Controls, type GameMessage, type Member, type Viewpoint, type Welcome, fetchMap, quickplay, route, type QuickplayOptions, type Ticket, type ReplayViewpoint, type Replay, type ReplayLink, type ReplayOptions, openReplay, showReplayBar, type EnterOptions, type JoinOptions, type Place, type PlayOptions, type ServerOptions, Server, type SocketLike, type Stats, type Next, type Phase, type Status, type Trouble, channelSort, type Entity, View, type OnRow, type OnRowChange, CommandError, type AnyGame, bind, type GameTypes, TypedMatch, type WithCommands };

@@ -1,4 +1,4 @@
-// Rooms, the line, sign-in, leaderboards and reports, as the manual shows them. In your project, import from
+// Rooms, options, the line, sign-in, leaderboards and reports, as the manual shows them. In your project, import from
 // 'overtime-client'.
 import { type Client, connect, describeWait, type Member, Server, ServerError } from '../src/index.js';
 
@@ -7,6 +7,34 @@ export async function playWithFriends(url: string, code?: string): Promise<Clien
   const place = await (code ? server.join({ code }) : server.createRoom());
   console.log(`Room code: ${place.code}`);
   return connect(place);
+}
+
+export async function playInTeams(server: Server, color: string): Promise<Client> {
+  const place = await server.quickplay({ game: 'club', settings: { mode: 'teams' }, options: { color } });
+  return connect(place);
+}
+
+export async function playWithPassword(server: Server, password: string, code?: string): Promise<Client> {
+  const options = { password };
+  const place = await (code ? server.join({ code, options }) : server.createRoom({ settings: { password }, options }));
+  return connect(place);
+}
+
+interface Listing {
+  phase: 'lobby' | 'playing';
+  locked: boolean;
+}
+
+export async function showWaitingRooms(server: Server): Promise<void> {
+  const page = await server.rooms<Listing>({ listing: { phase: 'lobby' }, settings: { mode: 'teams' } });
+  for (const room of page.rooms) console.log(room.code, room.listing?.locked ? 'needs a password' : 'is open');
+}
+
+export function followWaitingRooms(server: Server, show: (codes: string[]) => void): () => void {
+  const stop = server.followRooms<Listing>({ listing: { phase: 'lobby' } }, (page) => {
+    show(page.rooms.map((room) => room.code));
+  });
+  return stop;
 }
 
 export async function playWhenThereIsRoom(server: Server, signal: AbortSignal): Promise<Client> {

@@ -9,8 +9,8 @@ import { kindSpec, random, Viewer, World } from '../test/world.js';
 const TICK_MS = 1000 / 30;
 const CHANGES = 4;
 /** Each run follows a warm-up of the same length. */
-const TICKS = 1500;
-const TICKS_OF_MANY_ROWS = 200;
+const TICKS = 800;
+const TICKS_OF_MANY_ROWS = 100;
 
 const FIELDS = ['id:', '~x', '~y', 'hp'];
 /** The kind of the elements, and the values that place one. A collection with ids is a list without ranks. */

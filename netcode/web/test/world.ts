@@ -16,6 +16,8 @@ export interface WorldRow {
 interface SentRow extends WorldRow {
   readonly moved: readonly number[];
   readonly born: number;
+  /** Kept unless it has texts, whose numbers can change. */
+  hash?: number;
 }
 
 type Snapshot = Map<number, Map<number, SentRow>>;
@@ -79,9 +81,12 @@ export class World {
     const after = new Map<number, SentRow>();
     for (const [id, { kind, values }] of rows) {
       const old = before?.get(id)?.kind === kind ? before.get(id) : undefined;
+      if (old?.values === values && old.moved.every((d) => d === 0)) {
+        after.set(id, old);
+        continue;
+      }
       const moved = this.kinds[kind]!.linear.map((i) => (old ? (values[i] as number) - (old.values[i] as number) : 0));
-      const rests = old?.values === values && old.moved.every((d) => d === 0);
-      after.set(id, rests ? old : { kind, values, moved, born: old?.born ?? this.tick });
+      after.set(id, { kind, values, moved, born: old?.born ?? this.tick });
     }
     return after;
   }
@@ -92,6 +97,13 @@ export class World {
     return this.numbers.get(v)!;
   }
 
+  private hashOf(id: number, row: SentRow): number {
+    const values = Int32Array.from(row.values.map((v) => this.number(v)));
+    const hash = rowHash(id, this.kinds[row.kind]!, values, Int32Array.from(row.moved));
+    if (row.values.every((v) => typeof v === 'number')) row.hash = hash;
+    return hash;
+  }
+
   private encode(channel: number, rows: Map<number, SentRow>, keyframe: boolean): ArrayBuffer {
     const base = keyframe ? new Map<number, SentRow>() : this.sent.get(channel)!;
     const k = keyframe ? 0 : this.tick - this.sentTick;
@@ -99,8 +111,7 @@ export class World {
     const changed = [...base.keys()].filter((id) => !rows.has(id));
     let hash = 0;
     for (const [id, row] of rows) {
-      const values = Int32Array.from(row.values.map((v) => this.number(v)));
-      hash = (hash + rowHash(id, this.kinds[row.kind]!, values, Int32Array.from(row.moved))) >>> 0;
+      hash = (hash + (row.hash ?? this.hashOf(id, row))) >>> 0;
       if (row !== base.get(id) || row.moved.some((d) => d !== 0)) changed.push(id);
     }
     let last = 0;

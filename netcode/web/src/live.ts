@@ -140,14 +140,12 @@ function callbacksOf(scene: Scene) {
   const anything = (object: object) => find(object, Mirror, 'a callback needs an object');
   const collection = (object: object) => find(object, CollectionMirror, 'this callback needs a list or a map');
   const listen = (mirror: Mirror, sort: Sort, callback: Callback, present: unknown[][] = []) => {
-    const listener: Listener = { callback };
-    const listeners = (mirror.listeners ??= new Map());
-    const all = listeners.get(sort) ?? new Set();
-    listeners.set(sort, all.add(listener));
+    const listener: Listener = { sort, callback };
+    (mirror.listeners ??= []).push(listener);
     for (const [a, b] of present) scene.call([listener, a, b]);
     return () => {
       listener.callback = undefined;
-      if (all.delete(listener) && all.size === 0) listeners.delete(sort);
+      mirror.listeners = mirror.listeners!.filter((each) => each !== listener);
     };
   };
   return {

@@ -12,13 +12,11 @@ export const GONE = 4;
 export type Sort = number | string;
 export type Callback = (a: never, b: never, c: never) => void;
 
-/** One registration. It has no callback once it has ended. */
+/** One registration. It has no callback once it has ended. An object has few, so they are kept in one list. */
 export interface Listener {
+  readonly sort: Sort;
   callback: Callback | undefined;
 }
-
-/** The listeners of one object. */
-export type Listeners = Map<Sort, Set<Listener>>;
 
 type Call = readonly [listener: Listener, a?: unknown, b?: unknown, c?: unknown];
 
@@ -29,30 +27,28 @@ export class Events {
   stopped = false;
   /** Removals, additions, other values, and changes. */
   private phases: Call[][] | undefined;
-  private readonly due: Call[] = [];
 
   /** Only those who listen now are called. Whoever comes later starts from the new state. */
-  add(listeners: Listeners | undefined, sort: Sort, a?: unknown, b?: unknown, c?: unknown): void {
-    const all = listeners?.get(sort);
-    if (!all) return;
-    const phase = sort === REMOVED || sort === GONE ? 0 : sort === ADDED ? 1 : sort === CHANGED ? 3 : 2;
-    const calls = (this.phases ??= [[], [], [], []])[phase]!;
-    for (const listener of all) calls.push([listener, a, b, c]);
+  add(listener: Listener, a: unknown, b: unknown, c: unknown): void {
+    const { sort } = listener;
+    const phase = typeof sort === 'string' || sort === REPLACED ? 2 : sort === CHANGED ? 3 : sort === ADDED ? 1 : 0;
+    (this.phases ??= [[], [], [], []])[phase]!.push([listener, a, b, c]);
   }
 
   /** Makes the calls. Those of an update that a callback has caused follow the others. */
   raise(): void {
-    if (!this.phases) return;
-    for (const calls of this.phases) for (const each of calls) this.due.push(each);
-    this.phases = undefined;
     if (this.raising) return;
     this.raising = true;
-    for (const each of this.due) this.call(each);
-    this.due.length = 0;
+    while (this.phases) {
+      const { phases } = this;
+      this.phases = undefined;
+      for (const calls of phases) for (const each of calls) this.call(each);
+    }
     this.raising = false;
   }
 
-  call([{ callback }, a, b, c]: Call): void {
-    if (callback && !this.stopped) guarded(() => callback(a as never, b as never, c as never));
+  call(call: Call): void {
+    const { callback } = call[0];
+    if (callback && !this.stopped) guarded(() => callback(call[1] as never, call[2] as never, call[3] as never));
   }
 }

@@ -1,10 +1,10 @@
 // A mirror keeps one live object equal to its counterparts in successive trees. It skips the parts that two trees
 // share, and follows the edits of their lists, so an update costs what has changed.
 
-import { newIndexes, type Splice, spliced } from '../client/sorted.js';
+import { isInPlace, newIndexes, type Splice, spliced } from '../client/sorted.js';
 import { compare, identities, indexes, type PlainList } from '../structs/lists.js';
 import type { Branch, Entry } from '../structs/tree.js';
-import { ADDED, CHANGED, Events, GONE, type Listeners, REMOVED, REPLACED } from './events.js';
+import { ADDED, CHANGED, Events, GONE, type Listener, REMOVED, REPLACED, type Sort } from './events.js';
 import { isObject, isUnion, type Members, type Source, sourceOf } from './source.js';
 
 /** What the mirrors of one state share. */
@@ -16,7 +16,7 @@ export class Scene extends Events {
 }
 
 export abstract class Mirror<Live extends object = object> {
-  listeners: Listeners | undefined;
+  listeners: Listener[] | undefined = undefined;
 
   constructor(
     protected readonly scene: Scene,
@@ -52,8 +52,8 @@ export abstract class Mirror<Live extends object = object> {
   protected abstract reportContentGone(): void;
   protected abstract empty(): boolean;
 
-  protected report(sort: number | string, a?: unknown, b?: unknown, c?: unknown): void {
-    if (this.listeners) this.scene.add(this.listeners, sort, a, b, c);
+  protected report(sort: Sort, a?: unknown, b?: unknown, c?: unknown): void {
+    if (this.listeners) for (const each of this.listeners) if (each.sort === sort) this.scene.add(each, a, b, c);
   }
 }
 
@@ -70,8 +70,10 @@ const NO_MEMBERS: Members = {};
 
 export class StructMirror extends Mirror<Members> {
   private value = NO_MEMBERS;
+  /** The number of its fields. Those that are shown to some players only can come and go. */
+  private size = 0;
   /** Those of the fields that are objects. */
-  private inner: Map<string, Mirror> | undefined;
+  private inner: Map<string, Mirror> | undefined = undefined;
 
   constructor(
     scene: Scene,
@@ -83,22 +85,26 @@ export class StructMirror extends Mirror<Members> {
   /** A union of another kind is another object, so that a type that has been narrowed stays true. */
   fits({ value, entry, content, id }: Source): boolean {
     if (content || id !== this.id) return false;
-    return (value as Members)['kind'] === this.value['kind'] || !isUnion(value, entry);
+    return entry.children.length === 0 || (value as Members)['kind'] === this.value['kind'] || !isUnion(value, entry);
   }
 
   protected take({ value: source, entry }: Source): boolean {
     const { value: old, scene: { renewing } } = this;
     const value = (this.value = source as Members);
     let changed = false;
-    let count = 0;
+    let size = 0;
+    let added = 0;
     for (const name in value) {
       const member = value[name];
-      const was = Object.hasOwn(old, name) ? (count++, old[name]) : undefined;
-      if (Object.is(member, was) && !(renewing && isObject(member))) continue;
-      changed = this.put(name, member, was, entry) || changed;
+      size++;
+      if (Object.is(member, old[name]) && !(renewing && isObject(member))) continue;
+      const isNew = !Object.hasOwn(old, name);
+      if (isNew) added++;
+      changed = this.put(name, member, isNew ? undefined : old[name], entry) || changed;
     }
-    for (const _ in old) count--;
-    if (count === 0) return changed;
+    const lost = this.size + added - size;
+    this.size = size;
+    if (lost === 0) return changed;
     for (const name in old) {
       if (Object.hasOwn(value, name)) continue;
       changed = this.put(name, undefined, old[name], entry) || changed;
@@ -161,7 +167,7 @@ class ValuesMirror extends CollectionMirror<unknown[]> {
     const { content: before, live, listeners, scene: { renewing } } = this;
     const [was, is] = [before.values, after.values];
     this.content = after;
-    if (listeners?.has(ADDED) || listeners?.has(REMOVED)) {
+    if (listeners?.some(({ sort }) => sort === ADDED || sort === REMOVED)) {
       const { removed, added } = renewing
         ? { removed: indexes(before), added: indexes(after) }
         : compare(before, after);
@@ -247,11 +253,12 @@ class EntriesMirror extends CollectionMirror<Collection> {
     const [before, after] = [this.branch, content as Branch];
     const splice = !this.scene.renewing && after.edit?.before === before.entries ? after.edit.splice : undefined;
     const was = splice ? splice.removed : indexes(before);
-    const is = splice ? newIndexes(splice) : indexes(after);
-    const keeps = (at: number, i: number) => at === is[i] && this.continues(at, after.entries[at]!);
-    if (was.length !== is.length || !was.every(keeps) || before.container.length !== after.container.length) {
-      return this.rearrange(after, was, is, splice);
+    const is = !splice ? indexes(after) : isInPlace(splice) ? was : newIndexes(splice);
+    let inPlace = was.length === is.length && before.container.length === after.container.length;
+    for (let i = 0; inPlace && i < is.length; i++) {
+      inPlace = was[i] === is[i] && this.continues(is[i]!, after.entries[is[i]!]!);
     }
+    if (!inPlace) return this.rearrange(after, was, is, splice);
     this.branch = after;
     let changed = false;
     for (const at of is) changed = this.follow(at, before.entries[at]!) || changed;

@@ -282,8 +282,8 @@ func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
 		h.Service = &dynamic.Service{Name: s.Name, Timeout: s.Timeout, ReadOnly: s.ReadOnly, Request: s.Request.Go}
 		h.Service.Choose = chooser(s.Reply)
 		h.Result, h.Reply = s.Request, s.Reply
-	case d.Role == dynamic.Settings:
-		h.Defaults = h.Argument.New()
+	case d.Role == dynamic.Settings, d.Role == dynamic.Options:
+		h.Defaults, h.Check = h.Argument.New(), h.Argument.Check
 		h.Argument.Read(&copying.Reader{Bytes: d.Defaults}, h.Defaults)
 	case d.Role == dynamic.PlayerSave:
 		h.NewLocator, err = locator(g.State, h.Argument)

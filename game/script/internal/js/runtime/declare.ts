@@ -38,9 +38,10 @@ export interface Position {
 
 const plainHandlers = [
   'start', 'loaded', 'door', 'join', 'joined', 'renamed', 'leave', 'step', 'nextDeadline', 'postpone', 'scores', 'bots',
-  'bot', 'named', 'viewpoint', 'topics',
+  'bot', 'named', 'viewpoint', 'topics', 'listing',
 ];
-const typedHandlers = ['settings', 'input', 'room'];
+const typedHandlers = ['settings', 'options', 'input', 'room'];
+const takingOptions = ['door', 'join', 'joined'];
 const listedRoles = [
   'timer', 'answer', 'sees', 'playerSave', 'migration', 'outcome', 'arrival', 'receive', 'grantOutcome', 'handle',
   'published',
@@ -80,7 +81,8 @@ function handlersOf({ rules, site }: Game<unknown>): Declared[] {
       add(value, [key], key);
     } else if (plainHandlers.includes(key)) {
       if (typeof value !== 'function') throw new DeclarationError(`${key} must be a function`, site);
-      all.push({ role: key, run: value as Run, site });
+      const argument = takingOptions.includes(key) ? rules.options?.details?.argument : undefined;
+      all.push({ role: key, run: value as Run, site, argument });
     } else if (leftToGo.includes(key)) {
       const problem = `${key} is not available in TypeScript; a game that needs it must be written in Go`;
       throw new DeclarationError(problem, site);
@@ -315,14 +317,14 @@ export class Program {
         spectators: h.allowSpectators,
         duringPause: h.duringPause,
         converts: h.role === 'playerSave' && h.run !== undefined,
-        defaults: h.role === 'settings' ? this.base64(h.argument, h.defaults) : undefined,
+        defaults: h.role === 'settings' || h.role === 'options' ? this.base64(h.argument, h.defaults) : undefined,
       })),
     });
   }
 
   private base64(type: AnyType | undefined, value: unknown): string {
     const to = new Writer();
-    this.codecOf(type).write(to, value, 'the default settings');
+    this.codecOf(type).write(to, value, 'the defaults');
     return btoa(Array.from(to.bytes.subarray(0, to.at), (byte) => String.fromCharCode(byte)).join(''));
   }
 }

@@ -192,6 +192,7 @@ func (p promises) playerRoutes(ctx context.Context, n *node) (match string, err 
 	for _, path := range []string{
 		"/", "/healthz", "/readyz", "/v1/types/arena",
 		"/overtime.js", "/overtime.d.ts", "/overtime-predict.js", "/overtime-marked.js", "/overtime-client.tgz",
+		"/overtime-live.js",
 	} {
 		err := until(func() error {
 			if p.served("GET "+path, "GET", n.players+path, "", "") == nil && path == "/readyz" {

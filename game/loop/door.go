@@ -102,7 +102,9 @@ func (p *planner) knock(who journal.Join, hold uint32, behind bool) error {
 		x.held = 0 // the door has decided about other options
 	}
 	switch {
-	case p.core.def.Door == nil, !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
+	case p.core.def.Door == nil:
+		return nil
+	case !known && (v.Free == 0 && hold == 0 || len(p.passes) >= p.core.head.Seats+maxSpectators):
 		return nil
 	case !known || x.spectator != who.Spectator:
 		x = pass{free: v.Free, spectator: who.Spectator}

@@ -76,7 +76,8 @@ func (h *optionsCallback) decode(n *node, request []byte) (options unsafe.Pointe
 				err = fmt.Errorf("%s: %w", name, err)
 			}
 		}
-		if first = cmp.Or(first, err); err == nil {
+		first = cmp.Or(first, err)
+		if err == nil {
 			options = next
 		}
 	}
@@ -85,7 +86,8 @@ func (h *optionsCallback) decode(n *node, request []byte) (options unsafe.Pointe
 
 // completeJSON encodes all fields of a value. Equal values have equal texts, even if one has nil for an empty list.
 func completeJSON(v any) ([]byte, error) {
-	return jsonv2.Marshal(v, json.DefaultOptionsV1(), jsonv2.FormatNilSliceAsNull(false), jsonv2.FormatNilMapAsNull(false))
+	return jsonv2.Marshal(v, json.DefaultOptionsV1(),
+		jsonv2.FormatNilSliceAsNull(false), jsonv2.FormatNilMapAsNull(false))
 }
 
 // RandomOptions returns well-formed options with random values, or nil. Package gametest brings these.

@@ -25,8 +25,8 @@ type Visitor struct {
 	Options   string `json:"options,omitempty"` // see loop.CheckOptions
 }
 
-// AskDoor asks the game's door about a player who has yet to connect, unless v is nil. If they may come, the match keeps
-// their options. A refusal wraps peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their
+// AskDoor asks the game's door about a player who has yet to connect, unless v is nil. If they may come, the match
+// keeps their options. A refusal wraps peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their
 // reservation. Other errors are those of Ask. Any goroutine.
 func (m *Match) AskDoor(ctx context.Context, player string, v *Visitor) error {
 	if v == nil || m.Config().Game.Door == nil && v.Options == "" {
@@ -55,7 +55,7 @@ func (m *Match) knock(ctx context.Context, player string, v *Visitor,
 	case errors.Is(err, errUncertain):
 		return peers.Unavailable("the match has not answered in time")
 	case err == nil && r.Err == nil && v.Spectator && v.Options != "":
-		return m.confirm(ctx, Reservation{Player: who.ID}) // they get no seat, with which their options would be confirmed
+		return m.confirm(ctx, Reservation{Player: who.ID}) // a player's options are confirmed with their seat
 	case err != nil || r.Err == nil || errors.Is(r.Err, loop.ErrBehind):
 		return cmp.Or(err, r.Err)
 	}

@@ -29,8 +29,8 @@ type OpenMatch struct {
 type Pending map[string]map[string]time.Duration
 
 // Shortlist cuts a node's report down to what the leader needs: the matches in pending, and the fullest others that have
-// room, up to most of each game. The fullest of each Pool is always listed, or rare settings would never meet. It reuses
-// list.
+// room, up to most of each game. The fullest of each Pool is always listed, or rare settings would never meet. It
+// reuses list.
 func Shortlist(list []OpenMatch, pending Pending, most int) []OpenMatch {
 	list = slices.DeleteFunc(list, func(m OpenMatch) bool { return m.Taken >= m.Seats && pending[m.Match] == nil })
 	rank := func(m OpenMatch) int {
@@ -269,7 +269,8 @@ func (s *Seats) Report(now int64, list []OpenMatch) (used []Reservation) {
 		if p == nil {
 			p = s.add(m)
 		}
-		if m.Game = p.Game; m.pool() != p.pool() { // it changes its heap
+		m.Game = p.Game
+		if m.pool() != p.pool() { // it changes its heap
 			s.Close(m.Match)
 		}
 		p.OpenMatch, p.closed, p.reported = m, false, now

@@ -8,10 +8,12 @@ import (
 	"time"
 )
 
+var tag = Pool{Game: "tag"}
+
 // reserve asks for a seat in a match of four, and returns the match; "new" if one has to be created.
 func reserve(t *testing.T, s *Seats, at time.Duration, player string, avoid ...string) string {
 	t.Helper()
-	r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: "new", At: int64(at)}, Pool{Game: "tag"}, 4, avoid)
+	r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: "new", At: int64(at)}, tag, 4, avoid)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +76,7 @@ func TestNeverOverbooked(t *testing.T) {
 	present, coming := map[string][]string{}, map[string]string{}
 	for i := range 3000 {
 		player := fmt.Sprint("p", i)
-		r, _ := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i)}, Pool{Game: "tag"}, 4, nil)
+		r, _ := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i)}, tag, 4, nil)
 		coming[player] = r.Match
 		for player, match := range coming {
 			if rng.IntN(4) == 0 {
@@ -115,7 +117,7 @@ func TestSeatsForgetFullMatches(t *testing.T) {
 	s := NewSeats(nil)
 	for i := range 60_000 {
 		now, player := int64(i)*int64(time.Millisecond), fmt.Sprint("p", i)
-		r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i), At: now}, Pool{Game: "tag"}, 4, nil)
+		r, err := s.Reserve(Reservation{Game: "tag", Player: player, Match: fmt.Sprint("m", i), At: now}, tag, 4, nil)
 		if err != nil || r.Match != fmt.Sprint("m", i-i%4) {
 			t.Fatalf("player %d: %+v, %v", i, r, err)
 		}

@@ -71,7 +71,8 @@ func (a *API) filterRooms(q roomQuery, filter roomValues) []room {
 	page := []room{}
 	for i := sort.Search(len(all), func(i int) bool { return all[i].Code > q.After }); i < len(all); i++ {
 		x := &all[i]
-		if (q.Game == "" || x.Game == q.Game) && x.listing.include(filter.listing) && x.settings.include(filter.settings) {
+		ofGame := q.Game == "" || x.Game == q.Game
+		if ofGame && x.listing.include(filter.listing) && x.settings.include(filter.settings) {
 			page = append(page, x.room)
 		}
 		if len(page) > q.Limit {

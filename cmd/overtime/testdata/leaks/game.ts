@@ -1,7 +1,7 @@
 // The twin of game.go, which has the comments.
 import {
-  all, arrival, bool, command, type Commands, input, int32, int8, list, nothing, type Of, options, own, playerSave, refuse,
-  request, room, type Rules, rules, settings, string, struct, team, type Tick, timer, transfer, uint32,
+  all, arrival, bool, command, type Commands, input, int32, int8, list, nothing, type Of, options, own, playerSave,
+  refuse, request, room, type Rules, rules, settings, string, struct, team, type Tick, timer, transfer, uint32,
 } from 'overtime/game';
 
 const password = 'zqcommand-none-gameqz';

@@ -115,7 +115,7 @@ picture: build
 ## Remove the output of builds and tests
 clean:
 	rm -rf bin .ci/node_modules .ci/site/node_modules .ci/site/pages netcode/web/node_modules netcode/web/build
-	rm -rf game/script/node_modules .ci/managers/node_modules .ci/bench/colyseus/node_modules
+	rm -rf game/script/node_modules .ci/managers/node_modules .ci/bench/*/node_modules
 
 # ---- The three levels of tests
 
@@ -342,7 +342,8 @@ bench:
 ## Measure and rewrite the manual's figures (Linux, an hour); ROWS= only prints some, BASE=COMMIT compares
 benchmarks:
 	go run -C .ci ./bench -rows "$(ROWS)" -base "$(BASE)" $(if $(LOSS),-loss) $(if $(CROWD),-crowd) \
-		$(if $(RESUME),-resume) $(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %) $(LIMIT:%=-limit %)
+		$(if $(RESUME),-resume) $(if $(RECORD),-record) \
+		$(ROUNDS:%=-rounds %) $(WARMUP:%=-warmup %) $(WINDOW:%=-window %) $(LIMIT:%=-limit %)
 
 # Measure crowds of 0.5 to 10 times capacity, and draw them into bin (Linux, 25 minutes); CURVES= selects
 launch-curve:

@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -54,6 +55,7 @@ func TestSelectRows(t *testing.T) {
 		"state/10kB/json":            "state/10kB/json/1 state/10kB/json/3",
 		"cores/1":                    "cores/1/1 cores/1/3",
 		"peer/monsters/ts":           "peer/monsters/ts/1 peer/monsters/ts/durable peer/monsters/ts/3",
+		"stored/duels":               "stored/duels/tick stored/duels/second stored/duels/go stored/duels/ts",
 		"arena/6x64/2":               "arena/6x64/2 floor/6x64",
 	} {
 		if got := strings.Join(rowNames(mustSelect(t, options{rows: rows})), " "); got != want {
@@ -77,7 +79,7 @@ func TestSaturatedBotsRefuseARow(t *testing.T) {
 		case r.name == "arena/30x16/3" && n == 2: // a single disturbance
 			return sample{"bots": 0.9, "cpu": 1}, nil
 		}
-		return sample{"bots": 0.89, "cpu": 700 + float64(calls[r.name]), "cores": 0.33}, nil
+		return sample{"bots": 0.89, "cpu": 700 + 10*float64(calls[r.name]), "cores": 0.33}, nil
 	}
 	if err := measureAll(t.Context(), rows, []*side{s}, 3, measure, io.Discard); err != nil {
 		t.Fatal(err)
@@ -85,7 +87,7 @@ func TestSaturatedBotsRefuseARow(t *testing.T) {
 	if err := s.results["arena/30x16/1"].failure(); !errors.Is(err, errSaturated) {
 		t.Errorf("the saturated row has the error %v", err)
 	}
-	if got := s.results["arena/30x16/3"].values("cpu"); !slices.Equal(got, []float64{701, 703, 704}) {
+	if got := s.results["arena/30x16/3"].values("cpu"); !slices.Equal(got, []float64{710, 730, 740}) {
 		t.Errorf("the disturbed row has %v", got)
 	}
 	root := copyPages(t)
@@ -95,7 +97,7 @@ func TestSaturatedBotsRefuseARow(t *testing.T) {
 	for text, want := range map[string][]string{
 		readPage(t, root, benchmarksPage): {
 			"| 30 × 16 | one node | not measured | - | - | - | - |",
-			"| 30 × 16 | three nodes | 703 | 701 to 704 | 33% |",
+			"| 30 × 16 | three nodes | 730 | 710 to 740 | 33% |",
 		},
 		readPage(t, root, readmePage): {"on one node | not measured |", "nodes | 33% of a core |"},
 		summary(rows, s.results):      {"| arena/30x16/1 | refused: the bots were saturated | - | - |  |"},
@@ -138,7 +140,7 @@ func TestClientFigures(t *testing.T) {
 	w, webErr := webFigures(web)
 	g, goErr := goFigures(native)
 	all := results{webClientRow: {[]sample{w}, webErr}, goClientRow: {[]sample{g}, goErr}}
-	if got := clientTable(all); !strings.Contains(got, "| 256 × 256 tiles | 12.3 | 4.50 | 6.70 | 12,345 | 2.50 | - |") {
+	if got := clientTable(all); !strings.Contains(got, "| 256 × 256 tiles | 12 | 4.5 | 6.7 | 12,000 | 2.5 | - |") {
 		t.Error(got)
 	}
 	if got := comparison(nil, all, all); !strings.Contains(got, "| client/web | tiles/frame | 1.00 | 6.70 | 6.70 |") {
@@ -189,6 +191,17 @@ func TestPagesShowTheRecordedRun(t *testing.T) {
 	}
 }
 
+func TestFiguresHaveTwoDigits(t *testing.T) {
+	for v, want := range map[float64]string{
+		0: "0", 0.0849: "0.085", 0.4: "0.40", 0.996: "1.0", 1.26: "1.3", 9.96: "10", 29.9: "30", 4114: "4,100",
+		116_600: "120,000", math.NaN(): "-", math.Inf(1): "-",
+	} {
+		if got := number(v); got != want {
+			t.Errorf("%v is printed as %s, want %s", v, got, want)
+		}
+	}
+}
+
 func TestCountsArePerTick(t *testing.T) {
 	got := sample{}
 	addCounts(got, map[string]float64{wakeupsSeries: 10}, map[string]float64{wakeupsSeries: 60}, 100)
@@ -211,7 +224,7 @@ func TestGamesTable(t *testing.T) {
 	addTimes(got, nil, after)
 	addBytes(got, map[string]float64{diskSeries: 1000}, after, 20)
 	all := results{"games/shooter/1": {samples: []sample{{"cpu": 1000}}}, "games/shooter/3": {samples: []sample{got}}}
-	const want = "| shooter | 4 × 10 | three nodes | 1,500 | - | 1.50 | 60.0 | 4,000 | 2,500 | 400 | 2.50 |"
+	const want = "| shooter | 4 × 10 | three nodes | 1,500 | - | 1.5 | 60 | 4,000 | 2,500 | 400 | 2.5 |"
 	if table := gamesTable(all); !strings.Contains(table, want) {
 		t.Error(table)
 	}

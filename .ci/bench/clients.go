@@ -164,8 +164,8 @@ func clientComparison(current, base results) string {
 			continue
 		}
 		for _, figure := range slices.Sorted(maps.Keys(now.samples[0])) {
-			t.add(name, figure, number(now.median(figure)/was.median(figure)),
-				was.or(number(was.median(figure))), number(now.median(figure)))
+			t.add(name, figure, precise(now.median(figure)/was.median(figure)),
+				was.or(precise(was.median(figure))), precise(now.median(figure)))
 			empty = false
 		}
 	}

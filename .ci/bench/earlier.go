@@ -4,12 +4,13 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 )
 
-// This file fills the gaps of a run with the figures of earlier ones, and has the pages say so.
+// This file mixes the figures of several runs, and has the pages say so.
 
 // keepEarlier takes from the recorded figures what these lack. Rows that are compared with each other come from one
 // run: the later one, unless it has fewer of them.
@@ -43,19 +44,46 @@ func (f *figures) keepEarlier(root string) error {
 
 // groupOf returns the part of a row's name that it shares with the rows that it is compared with.
 func groupOf(name string) string {
-	if parts := strings.Split(name, "/"); parts[0] == "games" || parts[0] == "peer" {
+	if parts := strings.Split(name, "/"); parts[0] == "games" || parts[0] == "peer" || parts[0] == "stored" {
 		return parts[0] + "/" + parts[1]
 	}
 	return name
 }
 
-// aboutRow says when, where and with which versions these figures' run has measured a row.
+// aboutRow says when, where, how and with which versions these figures' run has measured a row.
 func (f figures) aboutRow(name string) string {
-	when, _, _ := strings.Cut(f.About, "\n")
-	if strings.HasPrefix(name, "peer/") {
-		return when + "\n" + f.Peer
+	kind, _, _ := strings.Cut(name, "/")
+	return strings.TrimSpace(f.About + "\n" + map[string]string{"peer": f.Peer, "stored": f.Stored}[kind])
+}
+
+// checkRecordable returns an error unless the pages show some rows, and compare them with no others.
+func checkRecordable(names []string) error {
+	for _, name := range names {
+		if !slices.Contains(pageRows, name) {
+			return fmt.Errorf("no page shows the row %s, so RECORD cannot take it", name)
+		}
+		for _, other := range pageRows {
+			if groupOf(other) == groupOf(name) && !slices.Contains(names, other) {
+				return fmt.Errorf("the pages compare %s with %s, so RECORD needs all of %s", name, other, groupOf(name))
+			}
+		}
 	}
-	return when
+	return nil
+}
+
+// record puts the rows of these figures in the place of the recorded ones, and fills the pages.
+func (f figures) record(root string) error {
+	all, err := readFigures(root)
+	if err != nil {
+		return err
+	}
+	if all.Kept == nil {
+		all.Kept = map[string]string{}
+	}
+	for name, samples := range f.Rows {
+		all.Rows[name], all.Kept[name] = samples, f.aboutRow(name)
+	}
+	return all.publish(root)
 }
 
 // noteKept adds to each section the kept rows without which it would be another, and their runs.
@@ -76,7 +104,7 @@ func (f figures) noteKept(sections map[string]string) {
 	byRun := func(a, b note) int { return cmp.Compare(a.about, b.about) }
 	for _, n := range slices.SortedFunc(maps.Keys(groups), byRun) {
 		list := strings.Join(slices.Compact(groups[n]), ", ")
-		sections[n.section] += "\n" + wrap("These rows are kept from an earlier run: "+list+". "+n.about)
+		sections[n.section] += "\n" + wrap("These rows are from another run: "+list+". "+n.about)
 	}
 }
 

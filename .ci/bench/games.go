@@ -148,7 +148,7 @@ func gamesTable(all results) string {
 	for _, g := range realGames {
 		for _, s := range setups {
 			got, unprotected := all["games/"+g.name+"/"+s.name], all["games/"+g.name+"/1"]
-			t.add(g.title, g.size(), s.title, got.cpu(1), got.cpuRange(),
+			t.add(g.title, g.size(), s.title, got.cpu(number), got.cpuRange(number),
 				number(got.median("cpu")/unprotected.median("cpu")), number(got.median("frames")),
 				whole(got.median("bytes"), ""), whole(got.median("standby"), ""), whole(got.median("disk"), ""),
 				number(got.median("delay")))

@@ -71,8 +71,8 @@ func TestInterruptedRunWritesItsFirstRowsAndMarksTheOthers(t *testing.T) {
 	for _, name := range pageRows {
 		earlier.Rows[name] = []sample{{"cpu": 1, "cores": 0.1}}
 	}
-	versions := filepath.Join(o.root, colyseusFolder, "package.json")
-	if err := errors.Join(earlier.publish(o.root), writeJSON(versions, struct{}{})); err != nil {
+	pin := func(folder string) error { return writeJSON(filepath.Join(o.root, folder, "package.json"), struct{}{}) }
+	if err := errors.Join(earlier.publish(o.root), pin(colyseusFolder), pin(workerdFolder)); err != nil {
 		t.Fatal(err)
 	}
 	calls := map[string]int{}
@@ -102,8 +102,8 @@ func TestInterruptedRunWritesItsFirstRowsAndMarksTheOthers(t *testing.T) {
 		t.Errorf("the README lacks the first rows:\n%s", readme)
 	}
 	for _, want := range []string{
-		"| shooter | 4 × 10 | unprotected | 1.00 |", "| 1 × 16 | durable | 7.00 | 7.00 to 7.00 |", "fewer rounds",
-		"earlier run: `games/dungeon`, `games/heavy`, `games/physics`, `games/shooter`. On Monday.",
+		"| shooter | 4 × 10 | unprotected | 1.0 |", "| 1 × 16 | durable | 7.0 | 7.0 to 7.0 |", "fewer rounds",
+		"another run: `games/dungeon`, `games/heavy`, `games/physics`, `games/shooter`. On Monday.",
 	} {
 		if !strings.Contains(strings.ReplaceAll(page, "\n", " "), want) {
 			t.Errorf("no %q in\n%s", want, page)
@@ -116,6 +116,32 @@ func TestInterruptedRunWritesItsFirstRowsAndMarksTheOthers(t *testing.T) {
 	for name, count := range calls {
 		if count > o.rounds {
 			t.Errorf("%s was measured %d times", name, count)
+		}
+	}
+}
+
+func TestRecordedRowsStandWithTheirRun(t *testing.T) {
+	root := copyPages(t)
+	earlier := figures{About: "On Monday.", Rows: map[string][]sample{"idle/3": {{"cpu": 190}}}}
+	now := figures{About: "On Friday.\nThree rounds.", Stored: "With workerd.", Rows: map[string][]sample{}}
+	for _, r := range mustSelect(t, options{rows: "stored/duels", record: true}) {
+		now.Rows[r.name] = []sample{{"cpu": 770}}
+	}
+	if err := errors.Join(earlier.publish(root), now.record(root)); err != nil {
+		t.Fatal(err)
+	}
+	page := readPage(t, root, benchmarksPage)
+	for _, want := range []string{
+		"run -->\n\nOn Monday.", "| 190 |", "| once a second | 770 |",
+		"another run: `stored/duels`. On Friday. Three rounds. With workerd.",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("no %q in\n%s", want, page)
+		}
+	}
+	for rows, want := range map[string]string{"stored/duels/go": "needs all of stored/duels", "idle/1": "no page"} {
+		if _, err := selectRows(options{rows: rows, record: true}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", rows, err)
 		}
 	}
 }

@@ -66,6 +66,8 @@ func (l *lab) prepare(ctx context.Context, rows []row) (sides []*side, err error
 			c = []string{"go", "build", "-trimpath", "-o", l.path("overtime"), "./cmd/overtime"}
 		case r.role == "colyseus":
 			c = []string{"make", colyseusFolder + "/node_modules/.package-lock.json"}
+		case r.role == "workerd":
+			c = []string{"make", workerdFolder + "/node_modules/.package-lock.json"}
 		case r.script:
 			c = []string{"make", scriptTools + "/.package-lock.json"}
 		case r.name == webClientRow, r.name == predictionRow:

@@ -221,11 +221,11 @@ func launchTable(curves []curve) string {
 			if p["distorted"] > 0 {
 				load += "*"
 			}
-			t.add(c.name, load, whole(p["playing"], ""), fmt.Sprintf("%.2f", p["playing"]/c.capacity),
-				number(p["served"]), percent("ticks"), fmt.Sprintf("%.1f, %.1f s", p["wait50"], p["wait99"]),
+			t.add(c.name, load, exact(p["playing"]), fmt.Sprintf("%.2f", p["playing"]/c.capacity),
+				precise(p["served"]), percent("ticks"), fmt.Sprintf("%.1f, %.1f s", p["wait50"], p["wait99"]),
 				percent("passed"), fmt.Sprintf("%.1f s", p["renewal"]),
-				fmt.Sprint(percent("right"), " of ", p["estimates"]), whole(p["waiting"], ""),
-				whole(p["failed"], ""), whole(p["lost"], ""), whole(p["seats"], ""))
+				fmt.Sprint(percent("right"), " of ", p["estimates"]), exact(p["waiting"]),
+				exact(p["failed"]), exact(p["lost"]), exact(p["seats"]))
 		}
 	}
 	return t.String()

@@ -24,7 +24,7 @@ import (
 type options struct {
 	root           string // of the checkout
 	rows, base     string
-	fill           bool
+	fill, record   bool
 	rounds         int
 	warmup, window time.Duration
 	limit          time.Duration
@@ -34,7 +34,7 @@ type options struct {
 	stay           time.Duration
 }
 
-// fillsPages reports whether the run measures all that the pages show. Only such a run may change them.
+// fillsPages reports whether the run measures all that the pages show. Any other changes them only with record.
 func (o options) fillsPages() bool { return o.rows == "" && o.base == "" && o.curves == "" }
 
 func main() {
@@ -42,6 +42,7 @@ func main() {
 	flag.StringVar(&o.root, "root", "..", "the checkout to measure")
 	flag.StringVar(&o.rows, "rows", "", "comma-separated rows or groups to measure; the pages are then left alone")
 	flag.BoolVar(&o.fill, "fill", false, "measure nothing, and fill the pages from the recorded figures")
+	flag.BoolVar(&o.record, "record", false, "put the figures of -rows into the pages, beside those of the last run")
 	flag.StringVar(&o.base, "base", "", "a commit or the folder of a checkout to compare with")
 	flag.IntVar(&o.rounds, "rounds", 3, "how often to measure each row")
 	flag.DurationVar(&o.warmup, "warmup", 10*time.Second, "time from the last join to the measurement")
@@ -74,6 +75,9 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	}
 	if (o.resume || o.crowd || o.limit > 0) && !o.fillsPages() {
 		return errors.New("RESUME, CROWD and LIMIT are for a run that fills the pages, without ROWS or BASE")
+	}
+	if o.record && (o.rows == "" || o.base != "" || o.curves != "") {
+		return errors.New("RECORD is for a run with ROWS, and without BASE")
 	}
 	if o.limit > 0 {
 		var cancel context.CancelFunc
@@ -123,10 +127,29 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 	if o.base == "" && slices.ContainsFunc(rows, func(r row) bool { return r.role == "colyseus" }) {
 		fmt.Fprint(out, "\n", peerTable(sides[0].results))
 	}
+	if o.base == "" && slices.ContainsFunc(rows, func(r row) bool { return r.role == "workerd" }) {
+		fmt.Fprint(out, "\n", storedTable(sides[0].results))
+	}
 	if j.Loss != "" {
 		fmt.Fprintf(out, "\n%s\n%s", j.Loss, lossTable(j.Loss))
 	}
-	return failures(rows, sides...)
+	if err := failures(rows, sides...); err != nil || !o.record {
+		return err
+	}
+	f := figures{About: about, Rows: sides[0].results.samples()}
+	if f.Peer, f.Stored, err = l.describePeers(ctx); err != nil {
+		return err
+	}
+	fmt.Fprintf(progress, "writing %s and the pages\n", figuresFile)
+	return f.record(l.root)
+}
+
+func (l *lab) describePeers(ctx context.Context) (peer, stored string, err error) {
+	if peer, err = l.describePeer(ctx); err != nil {
+		return "", "", err
+	}
+	stored, err = l.describeStored(ctx)
+	return peer, stored, err
 }
 
 // failures returns the reasons why rows are not reported.
@@ -146,14 +169,15 @@ func failures(rows []row, sides ...*side) error {
 // the two, also if ctx ends.
 func (l *lab) measurePages(ctx context.Context, rows []row, s *side, about string,
 	measure func(row, *side) (sample, error), progress io.Writer) error {
-	peer, err := l.describePeer(ctx)
+	peer, stored, err := l.describePeers(ctx)
 	if err != nil {
 		return err
 	}
 	j, sides := l.journal, []*side{s}
 	publish := func() error {
 		f := j.figures
-		f.Peer, f.Rows = peer, maps.Clone(j.Rows)
+		f.Peer, f.Stored = peer, stored
+		f.Rows = maps.Clone(j.Rows)
 		maps.DeleteFunc(f.Rows, func(name string, _ []sample) bool { return s.results[name].failure() != nil })
 		f.About = about + fewerRounds(rows, f.Rows, l.rounds)
 		if err := f.keepEarlier(l.root); err != nil {

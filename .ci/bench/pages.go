@@ -23,13 +23,14 @@ var pages = []string{benchmarksPage, sizingPage, readmePage}
 // generated matches a part of a page that this program owns. Everything else on the pages is written by hand.
 var generated = regexp.MustCompile(`(?s)<!-- make benchmarks: (\w+) -->.*?<!-- end -->`)
 
-// figures are the measurements of one run, but Loss, Crowd and the Kept rows may be from earlier ones. All generated
+// figures are the measurements of one run, but Loss, Crowd and the Kept rows may be from other ones. All generated
 // parts of the pages follow from them.
 type figures struct {
 	About     string              // the date, the machine and the times
 	Rows      map[string][]sample // by name, with a sample for each round
-	Kept      map[string]string   `json:",omitempty"` // the rows of earlier runs, with their date and machine
+	Kept      map[string]string   `json:",omitempty"` // the rows of other runs, with their date, machine and times
 	Peer      string              // the versions in the rows of peer.go
+	Stored    string              `json:",omitempty"` // and in those of stored.go
 	Loss      string              // what .ci/loss/run has printed
 	LossAbout string              // its date and machine
 	Crowd     crowdFigures
@@ -93,6 +94,7 @@ func (f figures) tables() map[string]string {
 		"headline":  headlineTable(all),
 		"games":     gamesTable(all),
 		"peer":      paragraph(f.Peer) + ratioTable(all) + "\n" + peerTable(all),
+		"stored":    paragraph(f.Stored) + storedTable(all),
 		"arena":     arenaTable(all),
 		"world":     worldTable(all),
 		"idle":      idleTable(all["idle/3"]),

@@ -4,9 +4,7 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -17,20 +15,22 @@ import (
 
 const colyseusFolder = ".ci/bench/colyseus"
 
-// peerLoad is a game of subject/world.go, with the sizes that make a program in colyseusFolder the same game.
+// peerLoad is a game, with the sizes that make a program in colyseusFolder the same game.
 type peerLoad struct {
 	name, title       string
-	world, script     string // the games in Go and in TypeScript
+	world, script     string // the games in subject/world.go, if it has one, and in TypeScript
 	program           string // that of Colyseus
+	clients           string // a program that plays it, if the subject's players cannot
 	matches, players  int
 	monsters, objects int
 }
 
 var peerLoads = []peerLoad{
-	{"crowd", "a crowd with 500 monsters", "crowd", "crowd", "crowd.ts", 1, 200, 500, 0},
-	{"teams", "matches of 16", "empty", "movers", "server.ts", 30, 16, 0, 0},
-	{"duels", "duels", "empty", "movers", "server.ts", 100, 2, 0, 0},
-	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", "server.ts", 30, 4, 100, 2000},
+	{"wilds", "wilds, a real game", "", "wilds", "wilds/server.ts", "wilds/players.ts", 2, 16, 0, 0},
+	{"crowd", "a crowd with 500 monsters", "crowd", "crowd", "crowd.ts", "", 1, 200, 500, 0},
+	{"teams", "matches of 16", "empty", "movers", "server.ts", "", 30, 16, 0, 0},
+	{"duels", "duels", "empty", "movers", "server.ts", "", 100, 2, 0, 0},
+	{"monsters", "100 monsters and 2,000 objects", "2k-collection", "monsters", "server.ts", "", 30, 4, 100, 2000},
 }
 
 // rows returns the row of Colyseus, and then those of Overtime.
@@ -46,7 +46,9 @@ func (p peerLoad) rows() []row {
 			rows = append(rows, row{name: name, workload: w, measure: w.measure, compared: p.objects == 0})
 		}
 	}
-	add("go", workload{game: "world-" + p.world})
+	if p.world != "" {
+		add("go", workload{game: "world-" + p.world})
+	}
 	add("ts", workload{game: p.script, script: true})
 	return rows
 }
@@ -66,26 +68,33 @@ func (p peerLoad) colyseus(w workload) func(context.Context, *lab, *side) (sampl
 		if len(buns) == 0 {
 			return nil, fmt.Errorf("npm has installed no Bun for this machine in %s", dir)
 		}
-		return w.measureOther(ctx, l, s, buns[0], filepath.Join(dir, p.program),
-			strconv.Itoa(p.players), strconv.Itoa(p.monsters), strconv.Itoa(p.objects))
+		bun := func(program string, arguments ...string) []string {
+			return append([]string{buns[0], "--tsconfig-override", filepath.Join(dir, "tsconfig.json"),
+				filepath.Join(dir, program)}, arguments...)
+		}
+		if p.clients != "" {
+			w.clients = bun(p.clients)
+		}
+		return w.measureOther(ctx, l, s,
+			bun(p.program, strconv.Itoa(p.players), strconv.Itoa(p.monsters), strconv.Itoa(p.objects))...)
 	}
 }
 
 // describePeer says which versions the rows run.
 func (l *lab) describePeer(ctx context.Context) (string, error) {
-	text, err := os.ReadFile(filepath.Join(l.root, colyseusFolder, "package.json"))
-	if err != nil {
-		return "", err
-	}
 	var pinned struct{ Dependencies map[string]string }
-	if err := json.Unmarshal(text, &pinned); err != nil {
+	if err := readJSON(filepath.Join(l.root, colyseusFolder, "package.json"), &pinned); err != nil {
 		return "", err
 	}
 	v := pinned.Dependencies
-	node, err := output(ctx, l.root, nil, "node", "-e", "process.stdout.write(process.versions.node)")
-	return fmt.Sprintf("Colyseus %s ran on Bun %s, with `@colyseus/schema` %s and `@colyseus/ws-transport` %s.\n"+
-		"Overtime ran TypeScript on Node.js %s.",
+	node, err := l.describeNode(ctx)
+	return fmt.Sprintf("Colyseus %s ran on Bun %s, with `@colyseus/schema` %s and `@colyseus/ws-transport` %s.\n%s",
 		v["@colyseus/core"], v["bun"], v["@colyseus/schema"], v["@colyseus/ws-transport"], node), err
+}
+
+func (l *lab) describeNode(ctx context.Context) (string, error) {
+	version, err := output(ctx, l.root, nil, "node", "-e", "process.stdout.write(process.versions.node)")
+	return "Overtime ran TypeScript on Node.js " + version + ".", err
 }
 
 // withHeaders returns the bytes per second of the packets that a player receives.
@@ -104,7 +113,7 @@ func peerTable(all results) string {
 			if r.nodes > 0 {
 				server = r.language() + ", " + r.setup()
 			}
-			t.add(p.title, r.size(), server, got.cpu(1), got.cpuRange(), number(got.cpuTime()/peer.cpuTime()),
+			t.add(p.title, r.size(), server, got.cpu(number), got.cpuRange(number), number(got.cpuTime()/peer.cpuTime()),
 				number(got.median("frames")), whole(got.median("received"), ""), whole(got.withHeaders(), ""),
 				number(got.withHeaders()/peer.withHeaders()))
 		}
@@ -126,7 +135,7 @@ func ratioTable(all results) string {
 			for _, r := range same {
 				ratio := all[r.name].cpuTime() / peer.cpuTime()
 				cell := number(ratio)
-				if ratio >= 1.005 { // it is printed as more than 1.00
+				if ratio >= 1.05 { // it is printed as more than 1.0
 					cell, loses = "**"+cell+"**", true
 				}
 				cells = append(cells, all[r.name].or(cell))

@@ -19,16 +19,16 @@ func TestPeerTablesAlsoShowLosses(t *testing.T) {
 		}
 		all[r.name] = &result{samples: []sample{got}}
 	}
-	all["peer/duels/ts/3"].samples[0] = sample{"cpu": 2500, "frames": 28, "received": 1880, "packets": 60}
+	all["peer/duels/ts/3"].samples[0] = sample{"cpu": 2500, "frames": 28, "received": 1880, "packets": 64}
 	tables := peerTable(all) + headlineTable(all)
 	for _, want := range []string{
-		"| duels | 100 × 2 | Colyseus | 1,000 | - | 1.00 | 30.0 | 2,440 | 4,000 | 1.00 |",
-		"| duels | 100 × 2 | Go, one node | 400 | - | 0.40 | 30.0 | 440 | 2,000 | 0.50 |",
-		"| duels | 100 × 2 | TypeScript, three nodes | 2,500 | - | 2.50 | 28.0 | 1,880 | 5,000 | 1.25 |",
+		"| duels | 100 × 2 | Colyseus | 1,000 | - | 1.0 | 30 | 2,400 | 4,000 | 1.0 |",
+		"| duels | 100 × 2 | Go, one node | 400 | - | 0.40 | 30 | 440 | 2,000 | 0.50 |",
+		"| duels | 100 × 2 | TypeScript, three nodes | 2,500 | - | 2.5 | 28 | 1,900 | 5,200 | 1.3 |",
 		"| duels | 100 × 2 | Go, one node with `--data` | 700 | - | 0.70 |",
-		"| duels, in TypeScript | 100 × 2 | 0.40 | 0.70 | **2.50** | 0.50 |",
-		"| a crowd with 500 monsters, in Go | 1 × 200 | 0.40 | 0.70 | **1.20** | 0.50 |",
-		"where a figure is bold: a crowd with 500 monsters, in Go;",
+		"| duels, in TypeScript | 100 × 2 | 0.40 | 0.70 | **2.5** | 0.50 |",
+		"| a crowd with 500 monsters, in Go | 1 × 200 | 0.40 | 0.70 | **1.2** | 0.50 |",
+		"where a figure is bold: wilds, a real game, in TypeScript; a crowd",
 	} {
 		if !strings.Contains(tables, want) {
 			t.Errorf("no %q in\n%s", want, tables)
@@ -37,5 +37,22 @@ func TestPeerTablesAlsoShowLosses(t *testing.T) {
 	delete(all, "peer/duels/ts/3")
 	if table := headlineTable(all); !strings.Contains(table, "| 0.40 | 0.70 | not measured |") {
 		t.Errorf("a missing row is not named:\n%s", table)
+	}
+}
+
+func TestStoredTableComparesWithEachTick(t *testing.T) {
+	all := results{}
+	for name, cpu := range map[string]float64{"tick": 7000, "second": 3500, "go": 2100} {
+		all["stored/duels/"+name] = &result{samples: []sample{{"cpu": cpu, "frames": 30}}}
+	}
+	table := storedTable(all)
+	for _, want := range []string{
+		"| duels | 30 × 2 | Durable Objects | once a second | 3,500 | - | 0.50 | 30 |",
+		"| duels | 30 × 2 | Overtime, in Go | each tick | 2,100 | - | 0.30 | 30 |",
+		"| duels | 30 × 2 | Overtime, in TypeScript | each tick | not measured |",
+	} {
+		if !strings.Contains(table, want) {
+			t.Errorf("no %q in\n%s", want, table)
+		}
 	}
 }

@@ -19,8 +19,7 @@ import (
 	"unsafe"
 )
 
-// process is a server or a load generator on some cores. It ends when its standard input is closed, and so with this
-// program.
+// process is a server or a load generator on some cores. It ends with this program.
 type process struct {
 	cmd    *exec.Cmd
 	stdin  io.WriteCloser
@@ -34,7 +33,8 @@ func (l *lab) start(ctx context.Context, cores []int, command ...string) (*proce
 	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(cores), "[]"), " ", ",")
 	p := &process{cmd: exec.CommandContext(ctx, "taskset", append([]string{"-c", list}, command...)...)}
 	p.cmd.Env = append(os.Environ(), "SSL_CERT_FILE="+l.path("cert.pem"), "NODE_ENV=production")
-	p.cmd.Stderr, p.cmd.WaitDelay = &p.stderr, 5*time.Second // its children have that pipe too
+	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // workerd ignores the end of its input
+	p.cmd.Stderr, p.cmd.WaitDelay = &p.stderr, 5*time.Second             // its children have that pipe too
 	stdin, err := p.cmd.StdinPipe()
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ type sample map[string]float64
 func (s sample) String() string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		parts = append(parts, name+"="+number(s[name]))
+		parts = append(parts, name+"="+precise(s[name]))
 	}
 	return strings.Join(parts, " ")
 }

@@ -47,6 +47,7 @@ func isFirst(name string) bool { return slices.Contains(firstRows, name) }
 
 // pageRows are what the pages show.
 var pageRows = slices.Concat(firstRows, slices.DeleteFunc(slices.Concat(arenaRows, gameRows(), shownWorldRows(),
+	rowNames(storedRows()),
 	[]string{"idle/3", "failover/stop", webClientRow, goClientRow, predictionRow, "hits"}), isFirst))
 
 // standardRows are all rows that have a name of their own. Those that no page shows help to judge a change.
@@ -140,7 +141,7 @@ func parseRow(name string) (r row, ok bool) {
 		n, _ := strconv.Atoi(s)
 		return max(n, 1)
 	}
-	for _, r := range peerRows() {
+	for _, r := range slices.Concat(peerRows(), storedRows()) {
 		if r.name == name {
 			return r, true
 		}
@@ -208,7 +209,7 @@ func (r row) floorName() string {
 
 // size describes a workload's matches for a table.
 func (w workload) size() string {
-	return fmt.Sprintf("%d × %s", w.matches, whole(float64(w.players), ""))
+	return fmt.Sprintf("%d × %s", w.matches, exact(float64(w.players)))
 }
 
 // setup describes the nodes of a workload on one node or three.
@@ -263,13 +264,16 @@ func selectRows(o options) (rows []row, err error) {
 			continue
 		}
 		add(r)
-		if r.floorName() != "" && !o.fillsPages() {
+		if r.floorName() != "" && !o.fillsPages() && !o.record {
 			add(row{name: r.floorName(), measure: floor(r)})
 		}
 	}
 	if o.loss {
 		r, _ := parseRow("loss")
 		add(r)
+	}
+	if o.record {
+		return rows, checkRecordable(rowNames(rows))
 	}
 	if len(rows) == 0 {
 		return nil, fmt.Errorf("no row of %q can be compared with a base", o.rows)

@@ -69,7 +69,7 @@ func machinesTable(c cost) string {
 		nodes, cores := c.machines(players)
 		memory := (c.nodeMemory + c.memory*players/nodes) / memoryShare
 		giB := math.Ceil(max(memory/(1<<30), c.matches*players/nodes/mostMatches))
-		t.add(whole(players, ""), whole(nodes, ""), whole(cores, ""), whole(giB, " GiB"),
+		t.add(exact(players), exact(nodes), exact(cores), exact(giB)+" GiB",
 			bandwidth(c.traffic*players), bandwidth(c.links*players))
 	}
 	return t.String()
@@ -78,18 +78,9 @@ func machinesTable(c cost) string {
 // bandwidth prints bytes a second as bits a second, with two significant digits.
 func bandwidth(bytes float64) string {
 	if mbit := 8 * bytes / 1e6; mbit < 995 {
-		return twoDigits(mbit) + " Mbit/s"
+		return number(mbit) + " Mbit/s"
 	}
-	return twoDigits(8*bytes/1e9) + " Gbit/s"
-}
-
-// twoDigits prints an estimate with two significant digits.
-func twoDigits(v float64) string {
-	if v < 9.95 {
-		return fmt.Sprintf("%.1f", v)
-	}
-	unit := math.Pow(10, math.Floor(math.Log10(v))-1)
-	return whole(math.Round(v/unit)*unit, "")
+	return number(8*bytes/1e9) + " Gbit/s"
 }
 
 func perPlayerTable(all results) string {
@@ -112,7 +103,7 @@ func kindsTable(all results) string {
 	add := func(title, name string) {
 		r, _ := parseRow(name)
 		most := min(usableShare(3)/costOf(all, name).cores, mostMatches*float64(r.players))
-		t.add(title, fmt.Sprint(r.players), twoDigits(most))
+		t.add(title, fmt.Sprint(r.players), number(most))
 	}
 	add("a card game in which nobody acts", "idle/3")
 	add("the arena", "arena/30x16/3")

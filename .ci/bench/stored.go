@@ -14,7 +14,7 @@ import (
 
 const workerdFolder = ".ci/bench/workerd"
 
-// storedLoad is a size of the game movers. It has few enough matches for workerd to keep up on one core.
+// storedLoad is a size of the game movers. It has so few matches that workerd does not fill its core.
 type storedLoad struct {
 	name, title      string
 	matches, players int

@@ -6,20 +6,34 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 )
 
-// number prints three significant digits, or the whole number with thousands separators. NaN is a missing figure.
+// number prints a figure of the pages, with two significant digits: rounds differ by more than a third one would say.
 func number(v float64) string {
+	v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', 2, 64), 64) // it has just been formatted
+	if v == 0 || !(math.Abs(v) < 10) {
+		return exact(v)
+	}
+	return fmt.Sprintf("%#.2g", v)
+}
+
+// precise prints three significant digits or the whole number, for those who judge a change.
+func precise(v float64) string {
 	switch {
-	case math.IsNaN(v) || math.IsInf(v, 0):
-		return "-"
-	case v == 0:
-		return "0"
-	case math.Abs(v) < 9.995:
+	case v != 0 && math.Abs(v) < 9.995:
 		return fmt.Sprintf("%.2f", v)
-	case math.Abs(v) < 99.95:
+	case v != 0 && math.Abs(v) < 99.95:
 		return fmt.Sprintf("%.1f", v)
+	}
+	return exact(v)
+}
+
+// exact prints a whole number with thousands separators. NaN is a missing figure.
+func exact(v float64) string {
+	if math.IsNaN(v) || math.IsInf(v, 0) {
+		return "-"
 	}
 	s := fmt.Sprintf("%.0f", v)
 	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
@@ -28,13 +42,15 @@ func number(v float64) string {
 	return s
 }
 
-// whole prints a figure without decimals, followed by its unit.
+// whole is number without decimals, followed by a unit.
 func whole(v float64, unit string) string {
 	if math.IsNaN(v) {
 		return "-"
 	}
-	s, _, _ := strings.Cut(number(math.Round(v)), ".")
-	return s + unit
+	if math.Abs(v) < 10 {
+		return exact(v) + unit
+	}
+	return number(v) + unit
 }
 
 // table is a Markdown table.
@@ -62,21 +78,21 @@ func (r *result) or(text string) string {
 	return text
 }
 
-// cpu prints the servers' CPU time per player times a factor. A full core caps it, which the cell then says.
-func (r *result) cpu(factor float64) string {
+// cpu prints the servers' CPU time per player. A full core caps it, which the cell then says.
+func (r *result) cpu(format func(float64) string) string {
 	if r.median("cores") >= saturated || len(r.values("overloaded")) > 0 {
-		return "at least " + number(factor*r.median("cpu")) + " (core full)"
+		return "at least " + format(r.cpuTime()) + " (core full)"
 	}
-	return r.or(number(factor * r.median("cpu")))
+	return r.or(format(r.cpuTime()))
 }
 
 // cpuRange prints the lowest and the highest CPU time of all rounds.
-func (r *result) cpuRange() string {
+func (r *result) cpuRange(format func(float64) string) string {
 	all := r.values("cpu")
 	if len(all) < 2 {
 		return "-"
 	}
-	return number(all[0]) + " to " + number(all[len(all)-1])
+	return format(all[0]) + " to " + format(all[len(all)-1])
 }
 
 // summary lists every figure of the rows.
@@ -89,7 +105,7 @@ func summary(rows []row, all results) string {
 				others[name] = got.median(name)
 			}
 		}
-		t.add(r.name, got.cpu(1), got.cpuRange(), number(got.median("cpu")/all[r.floorName()].median("cpu")),
+		t.add(r.name, got.cpu(precise), got.cpuRange(precise), precise(got.median("cpu")/all[r.floorName()].median("cpu")),
 			others.String())
 	}
 	return t.String()
@@ -106,13 +122,13 @@ func comparison(rows []row, current, base results) string {
 		}
 		now, was, floor := current[r.name], base[r.name], current[r.floorName()].median("cpu")
 		cells := []string{
-			r.name, number(now.median("cpu") / was.median("cpu")),
-			was.cpu(1), was.cpuRange(), now.cpu(1), now.cpuRange(),
-			number(was.median("cpu")/floor) + " → " + number(now.median("cpu")/floor),
+			r.name, precise(now.median("cpu") / was.median("cpu")),
+			was.cpu(precise), was.cpuRange(precise), now.cpu(precise), now.cpuRange(precise),
+			precise(was.median("cpu")/floor) + " → " + precise(now.median("cpu")/floor),
 		}
 		figures := words("frames bytes standby disk delay gap ack late client join joinbytes joingap")
 		for _, figure := range append(figures, counts...) {
-			cells = append(cells, number(was.median(figure))+" → "+number(now.median(figure)))
+			cells = append(cells, precise(was.median(figure))+" → "+precise(now.median(figure)))
 		}
 		t.add(cells...)
 	}
@@ -125,7 +141,7 @@ func arenaTable(all results) string {
 	for _, name := range arenaRows {
 		r, _ := parseRow(name)
 		got := all[name]
-		t.add(r.size(), r.setup(), got.cpu(1), got.cpuRange(), whole(100*got.median("cores"), "%"),
+		t.add(r.size(), r.setup(), got.cpu(number), got.cpuRange(number), whole(100*got.median("cores"), "%"),
 			whole(got.median("gap"), " ms"), whole(got.median("bytes"), ""))
 	}
 	return t.String()
@@ -135,7 +151,7 @@ func worldTable(all results) string {
 	t := newTable("state", "matches × players", "CPU per player, µs/s", "range", "to a player, B/s", "join", "join, kB")
 	for _, w := range shownWorlds() {
 		got := all[w.row()]
-		t.add(w.content, fmt.Sprintf("%d × %d", w.matches, w.players), got.cpu(1), got.cpuRange(),
+		t.add(w.content, fmt.Sprintf("%d × %d", w.matches, w.players), got.cpu(number), got.cpuRange(number),
 			whole(got.median("bytes"), ""), whole(got.median("join"), " ms"), number(got.median("joinbytes")/1000))
 	}
 	return t.String()
@@ -143,7 +159,7 @@ func worldTable(all results) string {
 
 func idleTable(got *result) string {
 	t := newTable("CPU per player, µs/s", "range", "frames/s", "to a player, B/s")
-	t.add(got.cpu(1), got.cpuRange(), number(got.median("frames")), number(got.median("bytes")))
+	t.add(got.cpu(number), got.cpuRange(number), number(got.median("frames")), number(got.median("bytes")))
 	return t.String()
 }
 

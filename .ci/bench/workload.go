@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -36,6 +37,8 @@ type workload struct {
 	data, durable           bool // the nodes have data folders; they save running matches there
 	light                   bool // most bots do not decode
 	joins                   bool // they are measured after the window
+
+	clients []string // a command that plays in the place of a subject
 }
 
 // node is a running server.
@@ -189,15 +192,17 @@ func (w workload) times(l *lab) (warmup, window time.Duration) {
 
 // startPlayers returns when all have joined and the warm-up is over.
 func (w workload) startPlayers(ctx context.Context, l *lab, s *side, target, admin string) (*process, error) {
-	program := l.bots
+	program := []string{l.bots}
 	if w.role == "idle" || w.template || w.script { // an idle match's cost depends on the client; a game has its bots
-		program = w.subject(s)
+		program = []string{w.subject(s)}
+	} else if w.clients != nil {
+		program = slices.Clone(w.clients)
 	}
 	warmup, _ := w.times(l)
-	return l.start(ctx, w.botsCores(l), program, w.role, toJSON(map[string]any{
+	return l.start(ctx, w.botsCores(l), append(program, w.role, toJSON(map[string]any{
 		"Target": target, "Admin": admin, "Game": w.game, "Matches": w.matches, "Players": w.players,
 		"Light": w.light, "Matchmake": w.tickets, "Warmup": warmup, "Script": w.scriptFolder(l, s),
-	}))
+	}))...)
 }
 
 // watch measures CPU time for one window. It reports "cpu" and "client" in microseconds per player and second, and
@@ -258,7 +263,7 @@ func floor(like row) func(context.Context, *lab, *side) (sample, error) {
 	}
 }
 
-// measureOther measures a server that is no node. Its first line of output is its port.
+// measureOther measures a server that is no node. Its first line of output is its port, or JSON that has it.
 func (w workload) measureOther(ctx context.Context, l *lab, s *side, command ...string) (sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout+l.warmup+l.window)
 	defer cancel()
@@ -267,7 +272,11 @@ func (w workload) measureOther(ctx context.Context, l *lab, s *side, command ...
 		return nil, err
 	}
 	defer server.kill()
-	players, err := w.startPlayers(ctx, l, s, "127.0.0.1:"+server.ready, "")
+	var listening struct{ Port json.Number }
+	if json.Unmarshal([]byte(server.ready), &listening) != nil {
+		listening.Port = json.Number(server.ready)
+	}
+	players, err := w.startPlayers(ctx, l, s, "127.0.0.1:"+listening.Port.String(), "")
 	if err != nil {
 		return nil, err
 	}

@@ -22,14 +22,27 @@ const (
 )
 
 // colyseusPlayer plays ../colyseus/server.ts as a bot plays a game without a brain: it answers each frame with an
-// input, which changes after 5 to 60 frames. It decodes nothing.
+// input. It decodes nothing.
 type colyseusPlayer struct {
 	gws.BuiltinEventHandler
 	frames *atomic.Uint64 // of all players
 	closed chan<- error   // has room for all players
 
+	stick
+}
+
+// stick is the input of a player without a brain, which changes after 5 to 60 frames.
+type stick struct {
 	x, y byte
 	hold int
+}
+
+func (s *stick) advance() {
+	s.hold--
+	if s.hold < 0 {
+		s.x, s.y = byte(rand.Uint32()), byte(rand.Uint32())
+		s.hold = 5 + rand.IntN(56)
+	}
 }
 
 func (p *colyseusPlayer) OnClose(_ *gws.Conn, err error) { p.closed <- err }
@@ -42,11 +55,7 @@ func (p *colyseusPlayer) OnMessage(conn *gws.Conn, m *gws.Message) {
 		_ = conn.WriteMessage(gws.OpcodeBinary, []byte{codeJoin})
 	case codePatch:
 		p.frames.Add(1)
-		p.hold--
-		if p.hold < 0 {
-			p.x, p.y = byte(rand.Uint32()), byte(rand.Uint32())
-			p.hold = 5 + rand.IntN(56)
-		}
+		p.advance()
 		// In MessagePack, this is the type "i" and an array of two int8.
 		_ = conn.WriteMessage(gws.OpcodeBinary, []byte{codeData, 0xa1, 'i', 0x92, 0xd0, p.x, 0xd0, p.y})
 	}
@@ -74,6 +83,12 @@ func playColyseus(l load, ready func(), stop <-chan struct{}) (figures, error) {
 	if len(rooms) != l.Matches {
 		return nil, fmt.Errorf("the players are in %d rooms, not in %d", len(rooms), l.Matches)
 	}
+	return countFrames(l, &frames, closed, ready, stop)
+}
+
+// countFrames returns the frames per player and second, from the end of the warm-up until stop is closed.
+func countFrames(l load, frames *atomic.Uint64, closed <-chan error, ready func(),
+	stop <-chan struct{}) (figures, error) {
 	time.Sleep(l.Warmup)
 	from, began := frames.Load(), time.Now()
 	ready()
@@ -81,5 +96,6 @@ func playColyseus(l load, ready func(), stop <-chan struct{}) (figures, error) {
 	if len(closed) > 0 {
 		return nil, fmt.Errorf("a player was disconnected: %w", <-closed)
 	}
-	return figures{"frames": float64(frames.Load()-from) / time.Since(began).Seconds() / float64(count)}, nil
+	playerSeconds := time.Since(began).Seconds() * float64(l.Matches*l.Players)
+	return figures{"frames": float64(frames.Load()-from) / playerSeconds}, nil
 }

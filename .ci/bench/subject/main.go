@@ -108,7 +108,7 @@ func runPlayers(role string, config []byte) error {
 	if err != nil {
 		return err
 	}
-	if role == "bots" || role == "colyseus" { // their players stay until they are stopped
+	if role == "bots" || role == "colyseus" || role == "workerd" { // their players stay until they are stopped
 		<-stdin.Done()
 		last.addSince(first, l.Matches*l.Players, f)
 	}

@@ -30,7 +30,7 @@ async function join(): Promise<string> {
   room.onMessage('rail', () => {});
   room.onDrop(() => fail('a player was disconnected'));
   room.onLeave(() => fail('a player was disconnected'));
-  room.onStateChange((state) => {
+  room.onStateChange((state: InstanceType<typeof shown.World>) => {
     const players = Array.from(state.players?.values() ?? [], (p) => ({ number: p.number, ...inTiles(p) }));
     if (b.tick > 30 && !players.some((p) => p.number === b.player)) fail('a player is not in their own view');
     bot({ players, monsters: Array.from(state.monsters?.values() ?? [], inTiles) } as Match, b as unknown as Bot);

@@ -192,9 +192,13 @@ const price = o.service('price', o.int32, o.int32);
 export default o.rules(Match, {
   def: { name: 'table', version: 1, saves: true },
   settings: o.settings(o.struct('Settings', { goal: o.int32 }), { goal: 1 }, (m, { goal }) => { m.goal = goal; }),
+  options: o.options(o.struct('Entry', { card: o.uint32 })),
+  door: (_m, _v, { card }) => (card === 13 ? o.refuse('that card is unlucky') : undefined),
   messages: [Rung],
   start(m) { m.players.push(new Dealer({ id: 99 })); },
-  join(m, t, p) { m.players.push(new Player({ id: p.number, number: p.number, card: 1 + t.rand.intN(1e6) })); },
+  join(m, t, p, { card }) {
+    m.players.push(new Player({ id: p.number, number: p.number, card: card || 1 + t.rand.intN(1e6) }));
+  },
   step(m) { m.steps++; },
   commands: {
     dig: o.command(o.nothing, (m, _, n) => {
@@ -315,6 +319,22 @@ test('two seats have their own views and saves, through reloads, tabs and versio
   await sitDown(second, url);
   const next = await shown(second);
   assert.deepEqual([next.continued, next.goal, next.views[0]!.gold, next.troubles], [false, 1, 1, ['unloadable']]);
+});
+
+test('a player brings options, which the type and the door may refuse', async (t) => {
+  const page = await (await newContext(t)).newPage();
+  await sitDown(page, await host(t, () => tableFiles));
+  const [invalid, refused] = await page.evaluate(async () => {
+    const enter = (options: object) => table.solo.enter({ name: 'Cy', options });
+    const unknown = await enter({ hat: 1 }).catch(String);
+    const unlucky = client.connect(await enter({ card: 13 }));
+    const end = await new Promise<overtime.End>((done) => unlucky.on('end', done));
+    table.seats.push(client.bind(client.connect(await enter({ card: 7 }))));
+    return [unknown, end.text];
+  });
+  assert.match(String(invalid), /unknown field "hat"/);
+  assert.match(String(refused), /that card is unlucky/);
+  await page.waitForFunction(() => table.seats[2]!.state?.players.some((p) => p.card === 7));
 });
 
 test('the page is told of a full or blocked storage, and plays on', async (t) => {

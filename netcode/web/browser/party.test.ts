@@ -1,5 +1,5 @@
 // The template party, from overtime new to a rematch: three phones on three nodes, through a kill and a second release.
-// Then eight phones, upright and sideways, in several languages.
+// Then public rooms with passwords, and eight phones, upright and sideways, in several languages.
 // It needs the npm registry. SCREENSHOTS=folder keeps pictures of it.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -23,6 +23,8 @@ const release = (version: number) => path.join(home, `v${version}`);
 
 /** More than the 4 KiB that most requests may have. */
 const WORDS = Array.from({ length: 600 }, (_, i) => `secret${1000 + i}`);
+
+const OWN_ROOM = 'Public, password, your own words';
 
 const UPRIGHT = { width: 375, height: 667 };
 
@@ -140,16 +142,16 @@ const protectedOwner = () => until('a standby', async () => {
   return ((await route.json()) as { url: string }).url;
 });
 
-test('the logic has fewer than 450 lines', () => {
+test('the logic has fewer than 480 lines', () => {
   const logic = readdirSync(path.join(game, 'logic')).map((name) => `logic/${name}`);
   const lines = ['game.ts', ...logic].filter((name) => name.endsWith('.ts')).map(read).join('').split('\n').length;
-  assert.ok(lines < 450, `${lines} lines`);
+  assert.ok(lines < 480, `${lines} lines`);
 });
 
 test('friends meet in a lobby by code and by link', async () => {
   ann = await phone(cluster.urls[0]!, 'Ann');
   await look(ann, 'home');
-  await ann.getByText('Play with your own words').tap();
+  await ann.getByText(OWN_ROOM).tap();
   await ann.getByLabel('Your own words').fill('one, two');
   await button(ann, 'Create a room').tap();
   await shows(ann, 'Give 10 to 1,000 words.');
@@ -273,6 +275,68 @@ test('the podium leads to a rematch, which keeps the settings', async () => {
   for (const page of [ann, bob, cat]) await page.context().close();
 });
 
+const listed = (page: Page, host: string) => page.getByRole('dialog').getByRole('listitem').filter({ hasText: host });
+const colorOf = (page: Page, name: string) =>
+  page.locator('.people li').filter({ hasText: name }).locator('path').first().getAttribute('fill');
+
+async function publicRoom(node: number, name: string, password: string): Promise<Page> {
+  const page = await phone(cluster.urls[node]!, name);
+  await page.getByText(OWN_ROOM).tap();
+  await page.getByLabel('List it as a public room').check();
+  await page.getByLabel('Your password').fill(password);
+  await button(page, 'Create a room').tap();
+  await page.locator('.invite .code').waitFor();
+  return page;
+}
+
+test('strangers find public rooms by their phase, bring a color, and need the password', async () => {
+  const [password, purple, red] = ['open sesame', '#a98fff', '#ff7a6b'];
+  const eve = await phone(cluster.urls[2]!, 'Eve');
+  await eve.setViewportSize({ width: 390, height: 664 });
+  const seen: string[] = []; // all that Eve's page is sent over HTTP, and its addresses
+  eve.on('response', (r) => void r.text().then((text) => seen.push(r.url(), text), () => {}));
+  await button(eve, 'purple').tap();
+  await look(eve, 'color');
+  await button(eve, 'Find a public room').tap();
+  await shows(eve, 'There are none at the moment.');
+
+  const [fay, gus] = [await publicRoom(0, 'Fay', ''), await publicRoom(1, 'Gus', password)];
+  await listed(eve, 'Fay').filter({ hasText: 'Waiting1/10', hasNotText: 'Password' }).waitFor();
+  await listed(eve, 'Gus').filter({ hasText: 'PasswordWaiting1/10' }).waitFor();
+  const hal = await phone(cluster.urls[0]!, 'Hal');
+  await button(hal, 'Find a public room').tap();
+  await listed(hal, 'Fay').getByRole('button').tap();
+  await button(fay, 'Start the game').tap();
+  await listed(eve, 'Fay').filter({ hasText: 'Playing2/10' }).waitFor();
+  await look(eve, 'public');
+  await eve.getByLabel('Only those that have not started').check();
+  await listed(eve, 'Gus').waitFor();
+  assert.equal(await listed(eve, 'Fay').count(), 0);
+
+  await listed(eve, 'Gus').getByRole('button').tap();
+  await eve.getByLabel('Room password').fill('guess');
+  await button(eve, 'Join').tap();
+  await shows(eve, 'This room needs the right password.');
+  await look(eve, 'password');
+  await eve.getByLabel('Room password').fill(password);
+  await eve.getByLabel('Room password').press('Enter');
+  assert.deepEqual([await colorOf(gus, 'Eve'), await colorOf(eve, 'Gus')], [purple, red]);
+  const stored = await eve.evaluate(() => JSON.stringify([location.href, { ...localStorage }, { ...sessionStorage }]));
+  assert.doesNotMatch([stored, ...seen].join(), /sesame/);
+  await eve.reload(); // a seat needs no password
+  assert.equal(await colorOf(eve, 'Eve'), purple);
+
+  const ida = await phone(gus.url(), 'Ida'); // an invite link does
+  await button(ida, 'purple').tap();
+  await button(ida, 'Join the room').tap();
+  await ida.getByLabel('Room password').fill(password);
+  await look(ida, 'invited-password');
+  await button(ida, 'Join the room').tap();
+  assert.ok(![purple, red].includes((await colorOf(gus, 'Ida'))!), 'a color that is taken is replaced');
+  assert.deepEqual(problems, []);
+  for (const page of [eve, fay, gus, hal, ida]) await page.context().close();
+});
+
 const NAMES = ['Sam', 'Sam', 'Alexandra Müller', 'さくら', 'محمد', 'สมศักดิ์', 'प्रियंका', 'Nguyễn 🦊'];
 const SHOWN = ['Sam', 'Sam 2', ...NAMES.slice(2)];
 /** Each word, with a guess that is another word. */
@@ -322,7 +386,7 @@ async function leave(page: Page, answer: 'accept' | 'dismiss'): Promise<void> {
 
 test('eight players can be told apart, and quick taps on the settings all count', async () => {
   const host = await phone(cluster.url, NAMES[0]!);
-  await host.getByText('Play with your own words').tap();
+  await host.getByText(OWN_ROOM).tap();
   const list = [...PAIRS.keys()].map((word, i) => word + '，、،\t;；\n,؛\n'[i]).join('');
   await host.getByLabel('Your own words').fill(list);
   await host.getByLabel('Your name').press('Enter');

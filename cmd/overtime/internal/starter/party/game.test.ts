@@ -100,6 +100,24 @@ test('no two players have the same name or face', () => {
   assert.deepEqual(people(), ['Ann 3/3', 'Anna/1', 'Cat 2/0', 'Cat/2']);
 });
 
+test('a player gets the face that they have chosen, if it is free', () => {
+  const { sim } = lobby();
+  const others = [7, 7, 200].map((face) => sim.join({ options: { face } }));
+  sim.step();
+  assert.deepEqual(others.map((number) => sim.state.profiles.get(number)?.face), [7, 3, 4]);
+});
+
+test('a password keeps out players and spectators, and is shown to nobody', () => {
+  const sim = simulate(game, { settings: { password: 'sesame' } });
+  for (const visitor of [{}, { options: { password: 'guess' } }, { spectator: true }]) {
+    assert.throws(() => sim.join(visitor), /right password/);
+  }
+  const ann = sim.join({ options: { password: 'sesame' } });
+  sim.step();
+  assert.deepEqual(sim.listing, { phase: 'lobby', hasPassword: true });
+  assert.ok(!JSON.stringify(sim.view(ann)).includes('sesame'));
+});
+
 test('a latecomer finds the drawing and the chat, and gets a turn', () => {
   const { sim, ann, bob, cat, word, wait, sees } = drawing();
   sim.call(ann, 'draw', { first: true, color: 1, width: 10, points: [1, 2] });

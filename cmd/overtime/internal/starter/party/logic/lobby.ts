@@ -1,11 +1,13 @@
 // What any party game needs: players who come and go, the host's commands, the podium and the rematch.
 import { command, nothing, type Player as Member, refuse, type Tick, timer, uint32 } from 'overtime/game';
 import { post } from './chat.ts';
+import type { Entry } from './door.ts';
 import { RollCall, rollCallSeconds } from './phase.ts';
 import { plain } from './spelling.ts';
 import { type Match, Options, Player, playerOf, Profile } from './state.ts';
 
 export const minPlayers = 2;
+const faces = 10; // that the page offers; a player whose choice is taken gets the first free one
 export const online = (m: Match, t: Tick) => m.players.filter((p) => t.player(p.number)?.online);
 export const tooFew = (m: Match, t: Tick) => online(m, t).length < minPlayers;
 
@@ -27,11 +29,12 @@ export function open(m: Match): void {
 }
 
 /** Runs for a newcomer, in any phase, and for everybody after a rematch. */
-export function join(m: Match, t: Tick, member: Member): void {
+export function join(m: Match, t: Tick, member: Member, entry: Entry): void {
   m.players.push(Player({ number: member.number }));
   if (m.profiles.has(member.number)) return;
-  let face = 0;
-  while ([...m.profiles.values()].some((other) => other.face === face)) face++;
+  const taken = [...m.profiles.values()].map((other) => other.face);
+  let face = entry.face < faces && !taken.includes(entry.face) ? entry.face : 0;
+  while (taken.includes(face)) face++;
   m.profiles.set(member.number, Profile({ face }));
   rename(m, t, member);
   post(m, t, 'news', member.number, 'has joined');

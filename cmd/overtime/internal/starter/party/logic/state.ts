@@ -47,6 +47,7 @@ export const Match = struct('Match', {
   deadline: uint32.show('all'), // the tick in which the phase ends
   timers: list(uint32), // those of this phase
   players: list(Player).show('all'),
+  password: string, // from the room's settings; empty for none
   options: Options.show('all').keep(),
   chat: list(Line).show('all').keep(),
   profiles: map(uint32, Profile).show('all').keep(), // by player

@@ -1,6 +1,8 @@
-const colors = [
-  '#ff7a6b', '#ffd43b', '#4fd493', '#6cb8ff', '#f9a3d6', '#ff9f40', '#a98fff', '#c9ee6a', '#6ff0ec', '#c9a58a',
-];
+const palette = {
+  red: '#ff7a6b', yellow: '#ffd43b', green: '#4fd493', blue: '#6cb8ff', pink: '#f9a3d6',
+  orange: '#ff9f40', purple: '#a98fff', lime: '#c9ee6a', cyan: '#6ff0ec', brown: '#c9a58a',
+};
+const colors = Object.values(palette);
 const heads = [
   'M20 3c10 0 17 7 17 17s-7 17-17 17S3 30 3 20 10 3 20 3z',
   'M12 4h16q8 0 8 8v16q0 8-8 8H12q-8 0-8-8V12q0-8 8-8z',
@@ -21,5 +23,18 @@ export function Avatar({ face }: { face: number }) {
       <path d="M14 17v2M26 17v2" strokeWidth={4} />
       <path d={pick(mouths, face)} />
     </svg>
+  );
+}
+
+/** Lets a player choose a face by its color. */
+export function Faces({ face, onChoose }: { face: number; onChoose: (face: number) => void }) {
+  return (
+    <div role="group" aria-label="Your color" className="faces">
+      {Object.keys(palette).map((color, i) => (
+        <button key={color} type="button" aria-label={color} aria-pressed={i === face} onClick={() => onChoose(i)}>
+          <Avatar face={i} />
+        </button>
+      ))}
+    </div>
   );
 }

@@ -55,7 +55,7 @@ func TestMirror(t *testing.T) {
 	}, {
 		name: "Rules", file: "rules.ts", inGo: membersOf(reflect.TypeFor[structs.Rules[struct{}]]()),
 		mirrored: strings.Fields(`Def Settings Start Loaded Door Join Joined Renamed Leave Commands Handlers Input
-			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint Topics`),
+			Step NextDeadline Postpone Messages Result Reveal Bot Bots InputDelay Viewpoint Topics Options Listing`),
 		leftToGo: strings.Fields(`Look`),
 		added:    strings.Fields(`Room Named Services Scores Transfers Grants Publishes Constants`), // see Go's Def
 	}, {
@@ -65,7 +65,7 @@ func TestMirror(t *testing.T) {
 			CallOffRound CallOffMatch FinalScore AddPoints BestPoints Emit Log Saw`),
 		// The handlers, the methods of transfers and grants, and t.now.
 		otherwise: strings.Fields(`Input Answers Save Saved Clock Arrivals Transfer Transferred Grant Invocations
-			Publications`),
+			Publications Options`),
 		leftToGo: strings.Fields(`Host Inputs`),
 		added:    strings.Fields(`Publish`), // a method of structs.Topic
 	}} {

@@ -112,7 +112,7 @@ func TestSeveralGames(t *testing.T) {
 		c, town := newRealm(t, defs, "ada", "spy")
 		order(c, "ada", `go {"name":"atlantis"}`)
 		expectLogged(t, town, `[{"kind":"stone","n":2},{"to":{"game":"","name":"atlantis","existing":false},`+
-			`"players":[1],"ok":false,"error":"no such town","kind":"refused"}]`)
+			`"players":[1],"ok":false,"full":false,"error":"no such town","kind":"refused"}]`)
 		order(c, "ada", `go {"game":"cave"}`)
 		cave, _ := c.Where("ada")
 		expectLogged(t, cave,

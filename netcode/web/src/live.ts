@@ -88,7 +88,7 @@ export function liveState<G extends GameTypes>(match: TypedMatch<G>): Promise<Li
     let begun = false;
     const unwatch = match['addWatch'](watchOf(scene, (root) => {
       begun = true;
-      ignoreEnd();
+      for (const ignore of waits) ignore();
       resolve({ ...callbacksOf(scene), state: root.live, stop } as LiveState<G['state']>);
     }));
     const stop = () => {
@@ -101,7 +101,7 @@ export function liveState<G extends GameTypes>(match: TypedMatch<G>): Promise<Li
       stop();
       reject(new Error(match.client.status.text || 'the client has ended'));
     };
-    const ignoreEnd = match.client.on('end', () => queueMicrotask(check));
+    const waits = (['frame', 'end'] as const).map((event) => match.client.on(event, () => queueMicrotask(check)));
     queueMicrotask(check);
   });
 }
@@ -142,7 +142,11 @@ function callbacksOf(scene: Scene) {
   const listen = (mirror: Mirror, sort: Sort, callback: Callback, present: unknown[][] = []) => {
     const listener: Listener = { sort, callback };
     (mirror.listeners ??= []).push(listener);
+    const { raising } = scene;
+    scene.raising = true; // so that no update removes what has yet to be reported
     for (const [a, b] of present) scene.call([listener, a, b]);
+    scene.raising = raising;
+    scene.raise();
     return () => {
       listener.callback = undefined;
       mirror.listeners = mirror.listeners!.filter((each) => each !== listener);

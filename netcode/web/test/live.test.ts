@@ -406,3 +406,28 @@ test('liveState rejects if the client ends without a state', async (t) => {
   await assert.rejects(pending);
   await assert.rejects(liveState(match));
 });
+
+test('liveState gets the first state although the page has stopped drawing', async (t) => {
+  const table = new Table(t);
+  table.match.frame();
+  const pending = liveState(table.match);
+  await Promise.resolve();
+  putBat(table, 1);
+  table.step();
+  assert.equal((await pending).state.units.length, 1);
+});
+
+test('a callback that draws does not add an element that has gone', async (t) => {
+  const { table, match, live, step } = await start(t, (table) => [1, 2].forEach((id) => putBat(table, id)));
+  match.frame(table.world.tick);
+  table.put('unit', 2);
+  step();
+  const seen: string[] = [];
+  live.onRemove(live.state.units, (unit) => seen.push(`-${unit.id}`));
+  live.onAdd(live.state.units, (unit) => {
+    seen.push(`+${unit.id}`);
+    match.frame(table.world.tick);
+  });
+  match.frame(table.world.tick);
+  assert.deepEqual(seen, ['+1', '+2', '-2']);
+});

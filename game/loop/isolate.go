@@ -191,12 +191,11 @@ func (m *Match) noteSuccess(rec *journal.Record) {
 	if m.core.causes.Stepped {
 		m.faults.steps.inARow = 0
 	}
-	if m.core.def.Options != nil { // a player can choose options on which the join fails, and must not lock others out
-		return
-	}
 	for i := range rec.Events {
 		if e := &rec.Events[i]; e.Kind == game.EventJoin && !e.Join.Spectator {
-			m.faults.joinFailed = m.core.causes.Skips(cause.ID{Kind: cause.Join, Player: e.Player})
+			// A player can choose options on which their join fails, and must not lock others out.
+			failed := m.core.causes.Skips(cause.ID{Kind: cause.Join, Player: e.Player})
+			m.faults.joinFailed = failed && e.Join.Options == ""
 		}
 	}
 }

@@ -26,8 +26,8 @@ type Visitor struct {
 }
 
 // AskDoor asks the game's door about a player who has yet to connect, unless v is nil. If they may come, the match
-// keeps their options. A refusal wraps peers.ErrRefused, and game.ErrWorldFull if the door has said so. It ends their
-// reservation. Other errors are those of Ask. Any goroutine.
+// keeps their options. A refusal wraps peers.ErrRefused, and game.ErrWorldFull if the door has said so. Unless they
+// have brought options, it ends their reservation. Other errors are those of Ask. Any goroutine.
 func (m *Match) AskDoor(ctx context.Context, player string, v *Visitor) error {
 	if v == nil || m.Config().Game.Door == nil && v.Options == "" {
 		return nil
@@ -59,7 +59,9 @@ func (m *Match) knock(ctx context.Context, player string, v *Visitor,
 	case err != nil || r.Err == nil || errors.Is(r.Err, loop.ErrBehind):
 		return cmp.Or(err, r.Err)
 	}
-	m.Unreserve(who.ID)
+	if v.Options == "" || v.Options == loop.NoOptions { // else a typo would cost the seat of a ticket
+		m.Unreserve(who.ID)
+	}
 	if errors.Is(r.Err, game.ErrWorldFull) {
 		return peers.Because(peers.Refusal(r.Err.Error()), game.ErrWorldFull)
 	}

@@ -248,6 +248,16 @@ func (s *Seats) Drain(game, region string) string {
 	return s.drained[key]
 }
 
+// VacantBeside reports whether a match of the pool's game and region, but with other settings, takes a new player.
+func (s *Seats) VacantBeside(pool Pool) bool {
+	for other := range s.vacant {
+		if other.Game == pool.Game && other.Region == pool.Region && other != pool {
+			return true
+		}
+	}
+	return false
+}
+
 // Empty reports whether a match is known to have neither players nor reservations.
 func (s *Seats) Empty(match string) bool {
 	p := s.places[match]

@@ -159,6 +159,9 @@ func TestPlayersMeetOnlyWithinAPool(t *testing.T) {
 	if want := []string{"plain", "teams", "new2", "plain"}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
+	if !s.VacantBeside(Pool{Game: "tag", Settings: "none"}) || s.VacantBeside(Pool{Game: "chess"}) {
+		t.Error("only a game's own matches are vacant beside a pool")
+	}
 	s.Release("tag", "ann", "plain")
 	s.Prune(1)
 	if len(s.vacant) != 0 {

@@ -223,14 +223,14 @@ func (l *limits) guess(c caller, code string) (refund func(), err error) {
 		return func() {}, nil
 	}
 	if wait := playerCodes.wait(player.guessed); wait > 0 {
-		return nil, l.refuse(wait, "too many wrong codes from this player")
+		return nil, l.refuse(wait, "too many wrong codes or passwords from this player")
 	}
 	wait := pace{l.addressCodes.every, unreserved(l.addressCodes.burst)}.wait(addr.guessed)
 	if wait > 0 && mayUseReserve(player, addr) {
 		wait = l.addressCodes.wait(addr.guessed)
 	}
 	if wait > 0 {
-		return nil, l.refuse(wait, "too many wrong codes from this address")
+		return nil, l.refuse(wait, "too many wrong codes or passwords from this address")
 	}
 	playerCodes.spend(&player.guessed)
 	l.addressCodes.spend(&addr.guessed)

@@ -56,7 +56,7 @@ func (a *API) completeOptions(v *Visit) string {
 // chargeGuess charges for options that the door may take for a password, as for a room's code. settle takes the
 // outcome of the request, and gives the charge back unless the door has refused them.
 func (a *API) chargeGuess(r *http.Request, v *Visit) (settle func(error), err error) {
-	if def, _ := a.host.Games().Find(v.Game); def.Door == nil || !v.hasOptions() {
+	if def, _ := a.host.Games().Find(v.Game); def.Door == nil || !v.hasOptions() || v.Action == "room" {
 		return func(error) {}, nil
 	}
 	refund, err := a.limits.guess(a.caller(r), "")

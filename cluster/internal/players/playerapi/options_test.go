@@ -145,7 +145,9 @@ func TestEachWayInBringsOptions(t *testing.T) {
 		go func() { _, _ = bob.Queue(t.Context(), "duel", client.QueueOptions{}) }()
 		place, err := ada.Queue(t.Context(), "duel", client.QueueOptions{})
 		check(t, err)
-		(&member{t, "ada", ada.Token}).place(nodes[2], "join", `"match_id":%q,"options":{"color":"blue"}`, place.Match)
+		assigned := &member{t, "ada", ada.Token}
+		assigned.refused(403, "wrong", nodes[2], "join", `"match_id":%q,"options":{"password":"x"}`, place.Match)
+		assigned.place(nodes[2], "join", `"match_id":%q,"options":{"color":"blue"}`, place.Match)
 		dial(t, place).await(t)
 		wantColor(t, &colors, "ada", "blue")
 	})
@@ -224,6 +226,22 @@ func TestWrongPasswordsAreLimited(t *testing.T) {
 		got := try("owl", 15) + try("fox", 11) + try("owl", 1)
 		if want := strings.Repeat("200 ", 15) + strings.Repeat("403 ", 10) + "429 429 "; got != want {
 			t.Errorf("got %s, want %s", got, want)
+		}
+	})
+}
+
+func TestTryingSettingsIsLimited(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{Games: clubGame(new(sync.Map))})
+		(&member{t: t}).place(n, "quickplay", `"settings":{"goal":99}`)
+		eve := &member{t: t}
+		eve.place(n, "quickplay", `"game":"club"`)
+		for goal := 70; goal <= 99; goal++ {
+			status, answer := do(t, "POST", n.url+"/v1/quickplay", fmt.Sprintf(`{"settings":{"goal":%d}}`, goal),
+				"Authorization", "Bearer "+eve.token, "X-Forwarded-For", "192.0.2.1")
+			if (status == 200) != (goal < 80) {
+				t.Errorf("goal %d: %d %s", goal, status, answer)
+			}
 		}
 	})
 }

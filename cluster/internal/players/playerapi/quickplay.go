@@ -129,7 +129,17 @@ func (a *API) openSeat(r *http.Request, where whereabouts, in controller.SeatReq
 }
 
 // chosenSeat is runningSeat for a player who has chosen settings. A new match has the limits of a room.
+// Whoever has reached those could still try which settings have a match, so that counts as guessing a code.
 func (a *API) chosenSeat(r *http.Request, in controller.SeatRequest) (match string, rec directory.Record, err error) {
+	refund, err := a.limits.guess(a.caller(r), "")
+	if err != nil {
+		return "", rec, err
+	}
+	defer func() {
+		if p, _ := errors.AsType[*httpapi.Problem](err); p == nil || p.Status != http.StatusTooManyRequests {
+			refund()
+		}
+	}()
 	existing := in
 	existing.Existing = true
 	match, rec, err = a.runningSeat(r.Context(), existing)

@@ -8,7 +8,7 @@ import (
 	"github.com/overtime-server/overtime/cluster/internal/base/httpapi"
 )
 
-// A node cuts filtered pages from its copy of the whole list, so filters cause no calls between nodes.
+// A node cuts filtered pages from its copy of the whole list, so the calls between nodes do not grow with the filters.
 
 // members are those of a JSON object, each with its value in canonical form.
 type members map[string]string

@@ -122,6 +122,9 @@ func (a *API) askLister(q roomQuery) []room {
 }
 
 func (a *API) handleRoomPage(_ context.Context, _ string, q roomQuery) ([]room, error) {
+	if q == (roomQuery{}) {
+		return a.allRooms(), nil
+	}
 	if list, cached := a.roomList.gathered.Get(q, roomPageLife, maxGathered, a.gatherRooms); cached {
 		return list, nil
 	}

@@ -35,7 +35,7 @@ export function stringify(value: unknown, onNotFinite?: (name: string, number: n
 /** Returns undefined for an object without members, so that a request leaves it out. */
 export const unlessEmpty = <T>(value: T): T | undefined => (value && stringify(value) !== '{}' ? value : undefined);
 
-/** Returns a hash (FNV-1a) of a value's JSON, which tells values apart without revealing them. */
+/** Returns a hash (FNV-1a) of a value's JSON, which tells values apart without storing them. */
 export function fingerprint(value: unknown): number {
   let hash = 0x811c9dc5;
   for (const char of stringify(unlessEmpty(value) ?? null)) hash = Math.imul(hash ^ char.codePointAt(0)!, 0x01000193);

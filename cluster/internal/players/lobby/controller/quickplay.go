@@ -175,7 +175,12 @@ func (t *term) seatIn(ctx context.Context, region string, in SeatRequest, avoid 
 	full := map[string]error{} // nodes without room for a player, whose other matches need not be asked
 	personal := false          // a match has refused only this player
 	defer func() {
-		if personal && errors.Is(err, vocab.ErrFull) {
+		if !errors.Is(err, vocab.ErrFull) {
+			return
+		}
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		if personal || q.seats.VacantBeside(in.pool(region)) { // then those behind in the line may find a seat
 			err = unwelcome(err)
 		}
 	}()

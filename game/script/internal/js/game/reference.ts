@@ -16,7 +16,8 @@ export interface Reference<Target> extends AnyType {
 
 /**
  * A field that refers to an element elsewhere in the state, as in `target: ref(() => Hero, 'heroes')`. It stores the
- * element's key. It reads as the element while that is in its container, and otherwise as `null`.
+ * element's key. It reads as the element while that is in its container, and otherwise as `null`. An element that is
+ * assigned before it is in its container reads as itself until the handler returns, as `new Part(this)` needs.
  *
  * `container` is a field of the state itself: a map, or a list whose elements have a field that is shown as `'id'` or
  * `'player'`. `target` returns the type of those elements, or that of some of them, or their base class.

@@ -57,6 +57,8 @@ export class Referent {
   readonly #target: Function;
   readonly #name: string; // of the container
   readonly #fields = new Map<string, RefField>();
+  /** The handler that has assigned an element before it was in the container. A later one may get a new state. */
+  readonly #awaited = new WeakMap<object, Scope>();
   #root: Shape | undefined; // for which #container is
   #container: Container | undefined;
 
@@ -124,8 +126,12 @@ export class Referent {
   /** Returns what a field reads as. Outside a handler, as in a test, that is what it has been given. */
   read(slot: Slot): object | null {
     if (!scope) return typeof slot === 'object' ? slot : null;
-    const key = this.key(slot);
-    return key === null ? null : (this.#find(scope, key) ?? null);
+    if (slot === null) return null;
+    if (typeof slot !== 'object') return this.#find(scope, slot) ?? null;
+    const key = this.#keyOf(scope, slot);
+    if (key === null) return this.#awaited.get(slot) === scope ? slot : null;
+    this.#awaited.delete(slot); // it has arrived, so it can go
+    return this.#find(scope, key) ?? null;
   }
 
   /** Returns the slot for what is assigned to a field. */
@@ -137,7 +143,10 @@ export class Referent {
       const given = isObject ? `an instance of ${value.constructor?.name}` : `a ${typeof value}`;
       throw new TypeError(`${field} takes a ${this.#targetShape().name} of ${this.#name} or null, and not ${given}`);
     }
-    return (scope && this.#keyOf(scope, value)) ?? value;
+    if (!scope) return value;
+    const key = this.#keyOf(scope, value);
+    if (key === null) this.#awaited.set(value, scope);
+    return key ?? value;
   }
 
   /** Returns the field with a name. */

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"unicode"
 
 	"github.com/overtime-server/overtime/game/internal/dynamic"
 )
@@ -26,6 +27,22 @@ type Finding struct {
 
 	// Symbol is the declaration that a finding without a File is about, if there is one.
 	Symbol Symbol
+}
+
+// AllRules stands for the rules of a comment that names none.
+const AllRules = "*"
+
+// Ignored returns the rules that a line names if it ends with this comment, and otherwise nil:
+//
+//	//overtime:ignore RULE[,RULE] optional reason
+func Ignored(line string) []string {
+	before, after, found := strings.Cut(line, "overtime:ignore")
+	endsWord := after == "" || unicode.IsSpace(rune(after[0]))
+	if !found || !endsWord || !strings.HasSuffix(strings.TrimSpace(before), "//") {
+		return nil
+	}
+	words := strings.Fields(strings.ReplaceAll(after, ", ", ","))
+	return strings.Split(append(words, AllRules)[0], ",")
 }
 
 // RuleRefusal is what a comment names to say that a handler relies on its changes although it refuses.

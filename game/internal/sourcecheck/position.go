@@ -64,14 +64,11 @@ func (s *Source) lookup(symbol finding.Symbol) (found []*types.TypeName) {
 	return found
 }
 
-// Silenced reports whether the line of a located finding ends with this comment, or has it in the comments above it:
-//
-//	//overtime:ignore RULE[,RULE] optional reason
-//
-// Without any words, the comment silences all rules.
+// Silenced reports whether a comment at the end of a located finding's line, or among those above it, silences it; see
+// finding.Ignored.
 func (s *Source) Silenced(f finding.Finding) bool {
 	rules := s.ignored[line{filepath.Clean(f.File), f.Line}]
-	return slices.Contains(rules, f.Rule) || slices.Contains(rules, allRules)
+	return slices.Contains(rules, f.Rule) || slices.Contains(rules, finding.AllRules)
 }
 
 // Silencing returns the lines on which a comment silences a rule by its name, in order.
@@ -87,14 +84,11 @@ func (s *Source) Silencing(rule string) (lines []token.Position) {
 	return lines
 }
 
-const allRules = "*"
-
 func (s *Source) readDirectives(file *ast.File, content []byte) {
 	for _, group := range file.Comments {
 		for _, comment := range group.List {
-			words := strings.Fields(strings.ReplaceAll(strings.ReplaceAll(comment.Text, ", ", ","), "// ", "//"))
-			i := slices.Index(words, "//overtime:ignore") // it may follow another comment
-			if i < 0 {
+			rules := finding.Ignored(comment.Text)
+			if rules == nil {
 				continue
 			}
 			at := s.position(comment.Pos())
@@ -102,7 +96,7 @@ func (s *Source) readDirectives(file *ast.File, content []byte) {
 			if len(bytes.TrimSpace(content[at.Offset-at.Column+1:at.Offset])) == 0 {
 				target.number = s.position(group.End()).Line + 1
 			}
-			s.ignored[target] = append(s.ignored[target], strings.Split(append(words, allRules)[i+1], ",")...)
+			s.ignored[target] = append(s.ignored[target], rules...)
 		}
 	}
 }

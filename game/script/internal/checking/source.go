@@ -50,12 +50,13 @@ func (s *source) Locate(f finding.Finding) finding.Finding {
 
 // positionOf returns the position of a field, or else that of its type.
 func (s *source) positionOf(symbol finding.Symbol) (at bundle.Position) {
+	member := s.declared.Def.Language.Field(symbol.Member)
 	for _, d := range s.Declarations {
 		if d.Name != symbol.Type {
 			continue
 		}
 		for _, field := range d.Fields {
-			if symbol.Member != "" && strings.EqualFold(field.Name, symbol.Member) {
+			if member != "" && strings.EqualFold(field.Name, member) {
 				return field.Position
 			}
 		}
@@ -70,20 +71,24 @@ func (s *source) Silenced(f finding.Finding) bool {
 	if f.Line < 1 || f.Line > len(lines) {
 		return false
 	}
-	return silences(lines[f.Line-1], f.Rule)
+	rules := finding.Ignored(lines[f.Line-1])
+	for i := f.Line - 2; i >= 0 && isComment(lines[i]); i-- {
+		rules = append(rules, finding.Ignored(lines[i])...)
+	}
+	return slices.Contains(rules, f.Rule) || slices.Contains(rules, finding.AllRules)
 }
 
-func silences(line, rule string) bool {
-	before, rules, _ := strings.Cut(line, "overtime:ignore")
-	return strings.HasSuffix(strings.TrimSpace(before), "//") &&
-		slices.Contains(strings.Fields(strings.ReplaceAll(rules, ",", " ")), rule)
+// isComment reports whether a line has only a comment, or a part of a doc comment.
+func isComment(line string) bool {
+	line = strings.TrimSpace(line)
+	return strings.HasPrefix(line, "//") || strings.HasPrefix(line, "/**") || strings.HasPrefix(line, "*")
 }
 
 // reliances returns the findings for comments that accept the changes of a refusal.
 func (s *source) reliances() (found []finding.Finding) {
 	for _, name := range s.Files {
 		for i, line := range s.lines[name] {
-			if silences(line, finding.RuleRefusal) {
+			if slices.Contains(finding.Ignored(line), finding.RuleRefusal) {
 				found = append(found, finding.ReliesOnRefusal(name, i+1))
 			}
 		}

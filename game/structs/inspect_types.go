@@ -148,9 +148,11 @@ func (p *part) interpolates() bool {
 }
 
 // parentFindings reports an untagged field whose type has show tags that serve no other purpose. A type of another
-// package, or a save, may have them for another game.
+// package, or a save, may have them for another game, and a base may have them for the types that are shown.
 func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding.Finding) {
 	l := m.rules.Def.Language
+	used := map[authorsTag]bool{}
+	m.layout.root.walk(func(t *table) { t.shown.collectTags(used) })
 	var walk func(n *node)
 	walk = func(n *node) {
 		for _, f := range n.fields {
@@ -168,13 +170,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 				})
 				continue
 			}
-			tags, _ := members(inner, "")
-			tags = slices.DeleteFunc(tags, func(m member) bool { return m.show.has(wordID | wordPlayer) }) // for loading too
-			tags = slices.DeleteFunc(tags, func(m member) bool { return m.tag.Get(dynamic.EntryTag) != "" })
-			if dynamic.IsUnion(inner.typ) {
-				// The author has not written the tag of its kind.
-				tags = slices.DeleteFunc(tags, func(m member) bool { return m.name == dynamic.KindField })
-			}
+			tags := slices.DeleteFunc(inner.authorsTags(), func(t authorsTag) bool { return used[t] })
 			_, isSave := m.saveTypes.Load(reflect.PointerTo(inner.typ))
 			input := m.rules.Input.controls.node
 			hasPurpose := shownTypes[inner.typ] || m.wire[inner.typ] != nil || input != nil && input.typ == inner.typ ||
@@ -185,7 +181,7 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 			list = append(list, finding.Finding{
 				Rule: "untagged", Symbol: finding.SymbolOf(n.typ, f.name),
 				Problem: fmt.Sprintf("%s.%s has no %s, although %s in it has one",
-					nameOf(n.typ), l.Field(f.name), l.Choose("show tag", ".show()"), l.Field(tags[0].name)),
+					nameOf(n.typ), l.Field(f.name), l.Choose("show tag", ".show()"), l.Field(tags[0].field)),
 				Consequence: "clients receive nothing of " + l.Field(f.name),
 				Fix: fmt.Sprintf(l.Choose(`tag %s too, as with show:"all", or remove the tags within it`,
 					"add .show('all') to %s, or remove .show() within it"), l.Field(f.name)),
@@ -194,6 +190,41 @@ func (m *match) parentFindings(shownTypes map[reflect.Type]bool) (list []finding
 	}
 	walk(m.layout.state)
 	return list
+}
+
+// authorsTag identifies a show tag as the author has written it, whichever types have got it from there.
+type authorsTag struct {
+	owner any // the type that declares the field, or its name if that is made at run time
+	field string
+}
+
+// authorsTags returns the tags of a struct, with those of its variants and of what it embeds. It leaves out generated
+// ones, and id and player, which serve loading too.
+func (n *node) authorsTags() (list []authorsTag) {
+	isUnion := dynamic.IsUnion(n.typ)
+	for _, f := range n.fields {
+		show, _ := parseTag(f.tag, "") // a wrong tag is reported where it has an effect
+		switch {
+		case isUnion && dynamic.IsVariantField(f.name), show.words == 0 && f.embedded && f.kind == reflect.Struct:
+			list = append(list, f.innermost().authorsTags()...)
+		case isUnion && f.name == dynamic.KindField, f.tag.Get(dynamic.EntryTag) != "":
+		case show.words == 0 || show.has(wordID|wordPlayer):
+		case nameOf(n.typ) != n.typ.Name():
+			list = append(list, authorsTag{cmp.Or(f.tag.Get(dynamic.FromTag), nameOf(n.typ)), f.name})
+		default:
+			list = append(list, authorsTag{n.typ, f.name})
+		}
+	}
+	return list
+}
+
+func (s *shown) collectTags(tags map[authorsTag]bool) {
+	for _, t := range s.authorsTags() {
+		tags[t] = true
+	}
+	for _, m := range s.members {
+		m.collectTags(tags)
+	}
 }
 
 // misspeltShow returns a key of a tag that resembles "show" and has a value that suits it, or "".

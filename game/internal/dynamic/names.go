@@ -12,3 +12,6 @@ func LowerCamel(name string) string {
 	}
 	return string(b)
 }
+
+// FromTag is the key of a tag on an inherited field. Its value is the name of the struct that has declared the field.
+const FromTag = "from"

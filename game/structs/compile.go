@@ -102,6 +102,12 @@ func members(n *node, path string) (list []member, err error) {
 	return list, nil
 }
 
+func nothingShown(n *node, path string) error {
+	return worded(path,
+		"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n),
+		"no field of "+titleOf(n.typ)+" is shown; add .show('all') to those that players see"+spatialHint(n))
+}
+
 // structure lays out the members of a struct.
 func (c *compiler) structure(n *node, at location) (*shown, error) {
 	list, err := members(n, at.path)
@@ -111,10 +117,8 @@ func (c *compiler) structure(n *node, at location) (*shown, error) {
 	if at.input {
 		list = inputMembers(n, list)
 	}
-	if len(list) == 0 && !at.variant {
-		return nil, worded(at.path,
-			"no field of "+titleOf(n.typ)+` is shown; tag those that players see with show:"all"`+spatialHint(n),
-			"no field of "+titleOf(n.typ)+" is shown; add .show('all') to those that players see"+spatialHint(n))
+	if len(list) == 0 && !at.variant && n != c.state { // for the state, see checkSendsAnything
+		return nil, nothingShown(n, at.path)
 	}
 	owner, team, err := roles(list, at)
 	if err != nil {

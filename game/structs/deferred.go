@@ -36,10 +36,10 @@ func (p *program) declareHandlers(def *game.Def) error {
 		switch {
 		case h.trigger == onCommand:
 			return mistake(path, "move it from Rules.Handlers to Rules.Commands")
-		case h.trigger == onTimer && (!isDeclared(h.argument) || !isIdentifier(h.name)):
+		case h.trigger == onTimer && (!isDeclared(h.argument) || !isCallName(h.name)):
 			return mistake("timer "+titleOf(h.argument), "its event must have a named type, like Explode")
-		case h.trigger == onMethod && !isIdentifier(h.name):
-			return mistake(path, "a name has only letters, digits and underscores")
+		case h.trigger == onMethod && !isCallName(h.name):
+			return mistake(path, "a name has only "+callNameRule)
 		case p.handler(h.trigger, h.name) != h:
 			return mistake(path, "it has two handlers; remove or rename one")
 		case h.spectators || h.duringPause:

@@ -56,7 +56,7 @@ const (
 )
 
 // Command declares a command that players can send, with an argument of type A. Use struct{} if it needs none. The name
-// has only letters, digits and underscores. Commands are applied exactly once and in order, even across a failover.
+// has only letters, digits and _ - :. Commands are applied exactly once and in order, even across a failover.
 // They are not predicted.
 //
 // If the handler returns an error, its text is sent to the player, truncated to 512 bytes. All that it has done is

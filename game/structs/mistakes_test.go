@@ -129,6 +129,7 @@ func TestMistakesNameTheFieldAndTheFix(t *testing.T) {
 		}](),
 		`command "go": it is declared twice`:           commandError[cell]("go", "go"),
 		`command "go on": a command's name has only`:   commandError[cell]("go on"),
+		`"goOn": it would have the same name as go-on`: commandError[cell]("go-on", "goOn"),
 		".C: type chan int cannot be sent":             commandError[struct{ C chan int }]("go"),
 		"start their names with a capital letter":      commandError[struct{ text string }]("go"),
 		"Messages[0]: a message is a value of a named": rulesError(structs.Rules[cell]{Messages: []any{"hello"}}),

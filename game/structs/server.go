@@ -44,6 +44,9 @@ type server struct {
 func (p *program) prepareServer(def *game.Def) error {
 	r := &p.rules
 	p.saveTypes = new(sync.Map)
+	if err := p.checkSendsAnything(); err != nil {
+		return err
+	}
 	if p.layout.near && def.Near == (game.Interest{}) {
 		return errors.New(def.Language.Choose(
 			"a list is tagged near, but Def.Near is unset; set it like game.Interest{Cell: 800, Reach: 600}",
@@ -100,6 +103,16 @@ func (p *program) prepareServer(def *game.Def) error {
 	return nil
 }
 
+// checkSendsAnything accepts a state without shown fields only if players get messages, replies or a result.
+func (p *program) checkSendsAnything() error {
+	r, root := &p.rules, p.layout.root
+	replies := slices.ContainsFunc(r.Commands, func(h callback) bool { return h.reply != nil })
+	if len(root.shown.members) == 0 && len(r.Messages) == 0 && !replies && r.Result == nil {
+		return nothingShown(root.of, root.path)
+	}
+	return nil
+}
+
 // stateFormats save the extras as further fields of the state, so that states of Save and of Rules load into each
 // other.
 type stateFormats struct {
@@ -142,15 +155,19 @@ func (p *program) newFormats(change func(*node)) (f stateFormats, err error) {
 }
 
 func (p *program) declareCommands() error {
+	var names callNames
 	for _, h := range p.rules.Commands {
 		path := fmt.Sprintf("command %q", h.name)
 		switch {
 		case h.trigger != onCommand && h.trigger != "":
 			return mistake(fmt.Sprintf("%s %q", h.trigger, h.name), "move it from Rules.Commands to Rules.Handlers")
-		case !isIdentifier(h.name):
-			return mistake(path, "a command's name has only letters, digits and underscores")
+		case !isCallName(h.name):
+			return mistake(path, "a command's name has only "+callNameRule)
 		case p.arguments[h.name] != nil:
 			return mistake(path, "it is declared twice; rename one")
+		}
+		if err := names.add(h.name, path); err != nil {
+			return err
 		}
 		p.arguments[h.name] = h.argument
 		if err := p.wire.declare(h.argument, path+": "+nameOf(h.argument), nil); err != nil {
@@ -166,17 +183,20 @@ func (p *program) declareCommands() error {
 }
 
 func (p *program) declareMessages() error {
-	names := map[string]bool{}
+	var names callNames
 	for i, message := range p.rules.Messages {
 		t := reflect.TypeOf(message)
-		if t == nil || !isDeclared(t) || !isIdentifier(nameOf(t)) {
+		if t == nil || !isDeclared(t) || !isCallName(nameOf(t)) {
 			return mistake(fmt.Sprintf("Messages[%d]", i), "a message is a value of a named type, like Hint{}")
 		}
 		name := dynamic.LowerCamel(nameOf(t))
-		if names[name] {
+		if slices.Contains(names, name) {
 			return mistake(titleOf(t), "another message is also called "+name+"; rename one")
 		}
-		names[name], p.messages[t] = true, name
+		if err := names.add(name, titleOf(t)); err != nil {
+			return err
+		}
+		p.messages[t] = name
 		if err := p.wire.declare(t, nameOf(t), nil); err != nil {
 			return err
 		}

@@ -92,7 +92,7 @@ func Await[S, C, Q, A any](
 //
 //	var Grant = structs.Method[Gift, Balance]{Name: "grant"}
 type Method[Q, A any] struct {
-	Name string // letters, digits and underscores
+	Name string // letters, digits and _ - :
 }
 
 // Handle declares the handler of a method. If the handler returns an error, the caller gets its text, and all that

@@ -33,12 +33,12 @@ func (p *program) TypeScript(unions map[string][]string) []byte {
 			reply = ts.wireType("replies."+h.name, h.reply, tag{})
 		}
 		argument := ts.wireType("commands."+h.name, h.argument, tag{})
-		commands = append(commands, fmt.Sprintf("%s: { argument: %s; reply: %s };", h.name, argument, reply))
+		commands = append(commands, fmt.Sprintf("%s: { argument: %s; reply: %s };", property(h.name), argument, reply))
 	}
 	for _, m := range r.Messages {
 		t := reflect.TypeOf(m)
 		name := p.messages[t]
-		messages = append(messages, fmt.Sprintf("%s: %s;", name, ts.wireType("messages."+name, t, tag{})))
+		messages = append(messages, property(name)+": "+ts.wireType("messages."+name, t, tag{})+";")
 	}
 	input, result := "never", "unknown"
 	if c := r.Input.controls; c.node != nil {
@@ -78,6 +78,16 @@ func declaration(name string, members []string) string {
 	return "\nexport interface " + name + " {\n  " + strings.Join(members, "\n  ") + "\n}\n"
 }
 
+// property returns a name as the key of an object, with quotes if it needs them.
+func property(name string) string {
+	if isIdentifier(name) {
+		return name
+	}
+	return string(appendString(nil, name))
+}
+
+var separatedWord = regexp.MustCompile(`[-:].`)
+
 var notInName = regexp.MustCompile(`\[.*|[^\pL\pN_]`) // type arguments, too
 
 // named returns the name of an interface for a struct. A struct that clients see in two forms gets two names.
@@ -108,7 +118,7 @@ func (ts *tsModule) union(t reflect.Type, common []string, own map[string][]stri
 
 // declare returns the name for a form of a Go type, and writes its declaration the first time.
 func (ts *tsModule) declare(goName, body string, write func(name string) string) string {
-	base := notInName.ReplaceAllString(goName, "")
+	base := notInName.ReplaceAllString(separatedWord.ReplaceAllStringFunc(goName, strings.ToUpper), "")
 	first := []rune(base)[0]
 	base = strings.ToUpper(string(first)) + base[len(string(first)):]
 	name := base
@@ -277,10 +287,7 @@ func (ts *tsModule) wireMembers(path string, t reflect.Type) (members []string) 
 		if isVariant(t, f.name) {
 			continue
 		}
-		name := f.name
-		if !isIdentifier(name) {
-			name = string(appendString(nil, name))
-		}
+		name := property(f.name)
 		private := strings.HasPrefix(path, "commands.") || strings.HasPrefix(path, "replies.")
 		if f.omitEmpty || f.show.has(wordOwn|wordTeam) && !private { // see audience
 			name += "?"

@@ -5,7 +5,7 @@ import { shapeOf, type Type } from './types.ts';
 
 /** A function of the game that `server.ts` calls in a running match, with `node.invoke`. Players cannot call it. */
 export interface Method<Q, A> {
-  /** Letters, digits and underscores. */
+  /** Letters, digits and `_ - :`. */
   readonly name: string;
   /** The type that it takes. */
   readonly argument: Type<Q>;

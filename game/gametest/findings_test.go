@@ -85,6 +85,18 @@ type (
 			ID uint32 `show:"id"`
 		}
 	}
+	crystal struct {
+		flake
+		Arms int8 `show:"all"`
+	}
+	hail struct {
+		flake
+		Weight int8
+	}
+	storm struct {
+		Crystals [2]crystal `show:"all"`
+		Coming   []hail
+	}
 	Holder struct {
 		Number uint32 `show:"player"`
 		Card   int32  `show:"own"`
@@ -188,6 +200,7 @@ func TestFindings(t *testing.T) {
 		"hidden on purpose": {ruled(structs.Rules[mailer]{Messages: []any{Redacted{}}}), nil},
 		"linear":            {ruled(structs.Rules[snowfall]{}), []string{"id", "Flakes"}},
 		"parent":            {ruled(structs.Rules[hiddenSnow]{}), []string{"untagged", "Drifts"}},
+		"shown base":        {ruled(structs.Rules[storm]{}), nil},
 		"misspelt key":      {ruled(structs.Rules[misspelt]{}), []string{"untagged", "Coins"}},
 		"second round": {ruled(structs.Rules[keptHolders]{Join: func(m *keptHolders, _ *structs.Tick, p game.Player) {
 			m.Kept = append(m.Kept, Holder{Number: p.Number})
@@ -231,5 +244,13 @@ func TestFindingsUnderDevGoToAFile(t *testing.T) {
 	text, _ := os.ReadFile(report)
 	if files, _ := os.ReadDir(dir); len(files) > 0 || !findingStart.Match(text) {
 		t.Errorf("%d files are written, and the report is %q", len(files), text)
+	}
+}
+
+func TestDamagedStatesNeedNoFurtherStart(t *testing.T) {
+	starts := 0
+	def := ruled(structs.Rules[gauge]{Start: func(*gauge, game.Setup) error { starts++; return nil }})
+	if err := gametest.Verify(def, gametest.Options{Runs: 1, Ticks: 200}); err != nil || starts > 60 {
+		t.Errorf("Start has run %d times, for about 25 failovers: %v", starts, err)
 	}
 }

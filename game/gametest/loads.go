@@ -56,10 +56,10 @@ type loadTarget struct {
 	match game.Match
 }
 
-// load uses a new match each time, except in a game with collections: its Start may take long, and what the Load of
-// package structs returns does not depend on the state that it overwrites.
+// load uses a new match each time, except in a game on package structs: its Start may take long, and what the Load of
+// that package returns does not depend on the state that it overwrites.
 func (t *loadTarget) load(b []byte) (refused, err error) {
-	if t.match == nil || !t.sim.Def.Collections {
+	if t.match == nil || t.sim.Def.TypeInfo == "" {
 		if t.match, err = t.sim.Def.New(t.sim.Setup); err != nil {
 			return nil, err
 		}

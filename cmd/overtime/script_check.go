@@ -33,6 +33,7 @@ func testScript(c *server.Call) error {
 	f.BoolVar(&o.Contact, "contact", false, "players can push or block each other, which clients cannot predict")
 	f.IntVar(&o.Tolerance, "tolerance", 0, "`STEPS` of its scale by which a predicted field may be wrong")
 	f.BoolVar(&o.Strict, "strict", true, "fail for a likely mistake; with --strict=false, it is a warning")
+	check := f.Bool("check", true, "play random matches; with --check=false, only the *.test.ts files run")
 	drive := f.Bool("drive", false, "only answer the library overtime/test on standard input, as it does by itself")
 	args, err := c.Parse(0, 1)
 	if err != nil {
@@ -70,10 +71,13 @@ func testScript(c *server.Call) error {
 	if run.Executable, err = os.Executable(); err != nil {
 		return err
 	}
-	if *drive {
+	switch {
+	case *drive:
 		err = run.Drive(c.Context, os.Stdin)
-	} else {
+	case *check:
 		err = run.Test(c.Context, o)
+	default:
+		err = run.TestFiles(c.Context)
 	}
 	if err != nil {
 		return server.Failure(err)

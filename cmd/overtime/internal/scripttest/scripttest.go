@@ -2,6 +2,7 @@
 package scripttest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,6 +66,18 @@ func (r *Run) Test(ctx context.Context, o Options) error {
 	r.verdict(checked, project.ScriptEntry)
 	passed, err := r.runFiles(ctx)
 	if err == nil && (!checked || !passed) {
+		return ErrFailed
+	}
+	return err
+}
+
+// TestFiles is Test without the check. It is an error if the author has no tests.
+func (r *Run) TestFiles(ctx context.Context) error {
+	if names, err := findTests(r.Dir); len(names) == 0 {
+		return cmp.Or(err, fmt.Errorf("%s has no *.test.ts file", r.Dir))
+	}
+	passed, err := r.runFiles(ctx)
+	if err == nil && !passed {
 		return ErrFailed
 	}
 	return err

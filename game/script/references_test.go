@@ -30,7 +30,7 @@ const acts = {
     const early = m.rats[0].target;
     ann.friend = bob; bob.friend = ann; bob.id = 2;
     m.heroes.push(ann, bob);
-    return [early, m.rats[0].target === bob];
+    return [early === bob, m.rats[0].target === bob];
   },
   look: (m) => [m.rats[0].target?.hp, m.heroes.map((h) => h.friend?.hp), m.rats[0].target === m.heroes.at(-1)],
   remove(m) { const before = m.rats[0].target.hp; m.heroes.pop(); return [before, m.rats[0].target]; },
@@ -86,7 +86,7 @@ func TestAReferenceReadsAsItsElement(t *testing.T) {
 	def := startDen(t, "1", "o.ref(() => Hero, 'heroes').show('all')").Game()
 	sim := newSim(t, def, 1)
 	for _, step := range [][2]string{
-		{"make", "[null,true]"}, {"look", "[2,[2,1],true]"}, {"copy", `"2"`}, {"look", "[2,[2,1],true]"},
+		{"make", "[true,true]"}, {"look", "[2,[2,1],true]"}, {"copy", `"2"`}, {"look", "[2,[2,1],true]"},
 		{"guard", `""`}, {"guarded", `"2"`},
 		{"remove", "[2,null]"}, {"look", "[null,[null],false]"}, {"restore", "2"}, {"look", "[5,[5,null],true]"},
 		{"build", `""`}, {"walk", "[[{from:{size:3},to:{size:4}},{from:null,to:{size:3}}],6]"}, {"melt", "[null]"},
@@ -106,6 +106,45 @@ func TestAReferenceReadsAsItsElement(t *testing.T) {
 	if types := string(def.TypeScript()); !strings.Contains(types, "readonly target: number | null;") {
 		t.Errorf("clients do not get the key:\n%s", types)
 	}
+}
+
+func TestAReferenceReadsAsANewElementWithinItsHandler(t *testing.T) {
+	t.Parallel()
+	def := start(t, `
+		class Part extends o.struct('Part', { ship: o.ref(() => Ship, 'ships'), dock: o.ref(() => Dock, 'docks') }) {
+			constructor(ship) { super({ ship }); this.ship.fuel += 5; }
+		}
+		class Ship extends o.struct('Ship', { id: o.uint32.show('id'), fuel: o.int32, part: Part }) {
+			constructor(id) { super({ id }); this.part = new Part(this); }
+		}
+		const Dock = o.struct('Dock', { size: o.int32 });
+		const Match = o.struct('Match', { ships: o.list(Ship).show('all'), docks: o.map(o.string, Dock), spare: Part });
+		const act = (f) => o.request(o.nothing, o.string, (m) => String(f(m)));
+		export default o.rules(Match, { def: { name: 'g', version: 1 }, commands: {
+			launch: act((m) => {
+				const ship = new Ship(1);
+				ship.part.dock = { size: 1 };
+				ship.part.dock.size++;
+				m.docks.set('a', ship.part.dock);
+				return m.ships.push(ship);
+			}),
+			look: act((m) => [m.ships[0].part.ship.fuel, m.ships[0].part.dock.size]),
+			sink: act((m) => {
+				m.ships.push((m.spare.ship = new Ship(2)));
+				m.ships.splice(m.ships.indexOf(m.spare.ship), 1);
+				return m.spare.ship;
+			}),
+			draft: act((m) => (m.spare = new Part(new Ship(3))).ship.fuel),
+			spare: act((m) => m.spare.ship),
+		} });`).Game()
+	sim := newSim(t, def, 1)
+	for _, step := range [][2]string{{"launch", `"1"`}, {"look", `"5,2"`}, {"sink", `"null"`}, {"draft", `"10"`}} {
+		expect(t, sim, step[0], "{}", step[1])
+		migrate(t, sim, def)
+	}
+	expect(t, sim, "spare", "{}", `"null"`)
+	sim.Command(1, []byte("draft {}")) // in the tick of the next one, which must not depend on a copy between them
+	expect(t, sim, "spare", "{}", `"null"`)
 }
 
 func TestAReferenceToAnOwnerIsStoredAsANumber(t *testing.T) {
@@ -228,15 +267,17 @@ func TestCurrentHasTheHandlersArguments(t *testing.T) {
 	}
 }
 
-// It has a project of its own, because it declares the type of current.state.
+// Each has a project of its own, because it declares the type of current.state.
 func TestTheCompilerAcceptsClassesAndReferences(t *testing.T) {
 	needTools(t)
 	if testing.Short() {
 		t.Skip("takes seconds: make test-long")
 	}
 	t.Parallel()
-	if out, err := exec.Command("node_modules/.bin/tsc", "-p", "testdata/zone").CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
+	for _, project := range []string{"testdata/zone", "testdata/crawler"} {
+		if out, err := exec.Command("node_modules/.bin/tsc", "-p", project).CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ type Constant struct {
 func checkConstants(all []Constant) error {
 	names := map[string]string{}
 	for _, c := range all {
-		key := strings.ToUpper(strings.ReplaceAll(c.Name, "_", ""))
+		key := letters(c.Name)
 		text, _ := c.Value.(string)
 		switch {
 		case !identifier.MatchString(c.Name):

@@ -8,8 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -212,29 +210,19 @@ func (g *Game) makeType(t typeDocument) (*copying.Type, error) {
 	return copying.ScalarOf(scalars[t.Kind]), nil
 }
 
-var identifier = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
-
-const identifierRule = "a name begins with a letter, and has only ASCII letters, digits and underscores"
-
 func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
-	if !identifier.MatchString(t.Name) {
-		return nil, fmt.Errorf("struct %q: %s", t.Name, identifierRule)
+	if err := t.checkNames(); err != nil {
+		return nil, err
 	}
 	var fields []copying.Field
 	for _, f := range t.Fields {
-		if !identifier.MatchString(f.Name) {
-			return nil, fmt.Errorf("%s has the field %q: %s", t.Name, f.Name, identifierRule)
-		}
 		name := goName(f.Name)
-		if slices.ContainsFunc(fields, func(x copying.Field) bool { return strings.EqualFold(x.Name, name) }) {
-			return nil, fmt.Errorf("%s.%s differs from another field only in case; rename one", t.Name, f.Name)
-		}
 		member := f.Name
 		if t.Kind == "union" && dynamic.IsVariantField(name) {
 			member += ",omitempty"
 		}
 		tag := "json:" + strconv.Quote(member)
-		for _, key := range []string{"show", "save", "round", "input", dynamic.EntryTag} {
+		for _, key := range []string{"show", "save", "round", "input", dynamic.EntryTag, dynamic.FromTag} {
 			value, tagged := f.Tags[key]
 			if key == "save" {
 				value = goName(value)
@@ -256,14 +244,6 @@ func (g *Game) makeStruct(t typeDocument) (*copying.Type, error) {
 
 // holdsJSON reports whether a type is json, or a container of that.
 func holdsJSON(t *copying.Type) bool { return t != nil && (t.JSON || holdsJSON(t.Elem)) }
-
-// goName returns the exported name of a field, under which it is saved.
-func goName(name string) string {
-	if name == "" {
-		return ""
-	}
-	return strings.ToUpper(name[:1]) + name[1:]
-}
 
 func (g *Game) makeHandler(d handlerDocument) (h Handler, err error) {
 	h.Handler = dynamic.Handler{

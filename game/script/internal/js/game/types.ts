@@ -9,8 +9,11 @@ export interface Shape {
   readonly elem?: Shape;
   readonly length?: number;
   readonly values?: readonly string[];
-  /** Of a union, they are as Go has them: the common ones, `kind`, and an optional struct for each variant. */
-  readonly fields?: readonly (readonly [name: string, type: AnyType])[];
+  /**
+   * Of a union, they are as Go has them: the common ones, `kind`, and an optional struct for each variant. `from` is
+   * the name of the struct that has declared one, which may be a base.
+   */
+  readonly fields?: readonly (readonly [name: string, type: AnyType, from?: string])[];
   /** The values of a union as handlers have them, by kind. @internal */
   readonly variants?: ReadonlyMap<string, Shape>;
   /** Of an `anyOf`, whose values have no `kind`. It returns `undefined` for any other object. @internal */
@@ -79,23 +82,27 @@ export interface Extensible {
    *
    *     class Rat extends Entity.extend('Rat', { hp: int32.show('all') }) { ... }
    */
-  extend<Self extends AnyType, F extends Record<string, AnyType>>(
+  extend<Self extends AnyType, F extends Record<string, AnyType>, Name extends string = string>(
     this: Self,
-    name: string,
+    name: Name,
     fields: F,
-  ): (Self extends (fields?: never) => unknown ? Struct<Of<Self> & Values<F>> : Subclass<Self, F>) & Descendant<Self>;
+  ): (Self extends (fields?: never) => unknown ? Struct<Of<Self> & Values<F>> : Subclass<Self, F>) &
+    Descendant<Self, Name>;
   /** For `anyOf`: an instance of this class is the own element of the player in its `'owner'` field. */
   player<Self>(this: Self): PlayerClass<Self>;
 }
 
-/** A type that was made by extending `Base`. */
-export interface Descendant<Base> {
-  /** For the compiler: the instances of all types that it extends. */
-  readonly ancestors: Of<Base> | Ancestors<Base>;
+/** A type that was made by extending `Base`, and is called `Name`. */
+export interface Descendant<Base, Name = string> {
+  /** For the compiler: the instances of all types that it extends, and the names that each `extend` has given. */
+  readonly ancestors: [types: [...Ancestry<Base>[0], Of<Base>], names: [...Ancestry<Base>[1], Name]];
 }
 
+/** Is {@link Descendant.ancestors} for any type. Its lists begin with the first base. */
+export type Ancestry<C> = C extends { readonly ancestors: infer A extends [unknown[], unknown[]] } ? A : [[], []];
+
 /** The instances of all types that `C` extends. */
-export type Ancestors<C> = C extends { readonly ancestors: infer A } ? A : never;
+export type Ancestors<C> = Ancestry<C>[0][number];
 
 /** What `player()` returns for the class `C`. */
 export interface PlayerClass<C> {
@@ -110,10 +117,13 @@ export type Subclass<Base, F> = Omit<Base, 'prototype' | 'ancestors'> & Construc
 export interface Constructor<T, Base, F> {
   /** For the compiler. */
   readonly prototype: T;
-  new (...parameters: Base extends abstract new (...all: infer P) => infer B ? Widened<P, B, F> : never): T;
+  new (...parameters: Widened<ParametersOf<Base>, Of<Base>, F>): T;
 }
 
-type Widened<P, B, F> = { [I in keyof P]: WithFields<P[I], B, F> };
+// A protected constructor fits no signature, but its parameters are inferred all the same.
+type ParametersOf<C> = C extends (abstract new (...all: infer P) => unknown) | AnyType ? P : never;
+
+type Widened<P extends unknown[], B, F> = { [I in keyof P]: WithFields<P[I], B, F> };
 
 // The test is in a mapped type, which the compiler reads later: `X` may be the very class that is being declared.
 type WithFields<X, B, F> = X extends object ? X & { [K in keyof F as IfPartial<X, B, K>]?: Of<F[K]> } : X;
@@ -248,7 +258,7 @@ function entriesOf(name: string, fields: Record<string, AnyType>, call: string):
   }
   const entries = Object.entries(fields);
   for (const [key, field] of entries) if (!field?.shape?.referent) shapeOf(field, `${name}.${key}`);
-  return entries;
+  return entries.map(([key, field]) => [key, field, name]);
 }
 
 function structType(name: string, fields: FieldList, base?: Shape): AnyType {

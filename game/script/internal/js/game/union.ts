@@ -1,5 +1,5 @@
 import {
-  type Ancestors, type AnyType, type Of, oneOf, optional, type PlayerClass, type Shape, shapeOf, string, struct,
+  type Ancestry, type AnyType, type Of, oneOf, optional, type PlayerClass, type Shape, shapeOf, string, struct,
   type Type, type Values,
 } from './types.ts';
 import { factory, isShownAs, lineageOf, structShape } from './values.ts';
@@ -89,14 +89,21 @@ export function union<C extends Record<string, AnyType>, V extends Record<string
   return factory({ kind: 'union', name, fields, variants: flat, make }) as never;
 }
 
-/** An element of an `anyOf` with the classes `C`: an instance of one of those, or of their base. */
-export type Instances<C> = Of<C> | NearestOf<CommonAncestors<Ancestors<C>, Of<C>>>;
+// The compiler must not compare two classes while it reads a declaration. For that it would infer what their methods
+// return, and a method may read the very class that is being declared. So the base is found by the names alone.
 
-type CommonAncestors<A, All> = A extends All ? never : [All] extends [A] ? A : never;
+/** An element of an `anyOf` with the classes `C`: an instance of their base, as `baseOf` finds it. */
+export type Instances<C> = AncestorAt<C, DepthOfBase<Ancestry<C>[1]>>;
 
-type NearestOf<A, All = A> = A extends unknown ? ([NotExtendedBy<A, All>] extends [never] ? A : never) : never;
+type AncestorAt<C, Depth extends number> = C extends unknown ? [...Ancestry<C>[0], Of<C>][Depth] : never;
 
-type NotExtendedBy<A, All> = All extends unknown ? (A extends All ? never : All) : never;
+/** Counts the names with which all lists begin, short of the last of any. */
+type DepthOfBase<Names extends unknown[], Common extends unknown[] = []> =
+  [Names] extends [[...Common, unknown, unknown, ...unknown[]]]
+    ? IsOne<Names[Common['length']]> extends true ? DepthOfBase<Names, [...Common, unknown]> : Common['length']
+    : Common['length'];
+
+type IsOne<Name, All = Name> = Name extends unknown ? ([All] extends [Name] ? true : false) : never;
 
 /** The class of an argument of `anyOf`. */
 export type ClassOf<X> = X extends PlayerClass<infer C> ? C : X;

@@ -304,7 +304,11 @@ export class Program {
         key: inner(shape?.key),
         elem: inner(shape?.entry ?? shape?.elem),
         marked: shape && this.marked.has(shape),
-        fields: storedFields(shape)?.map(([name, type]) => ({ name, type: index(type), tags: type.tags })),
+        fields: storedFields(shape)?.map(([name, type, from]) => ({
+          name,
+          type: index(type),
+          tags: from === shape!.name ? type.tags : { ...type.tags, from },
+        })),
       })),
       handlers: this.handlers.map((h) => ({
         ...locate(h.site),

@@ -17,8 +17,6 @@ type Visitor struct {
 
 	Now Time // with Def.Clock
 
-	Options string // as for [Tick.Options]
-
 	// For a visitor who comes with a transfer:
 	Transfer string // its kind
 	From     Origin

@@ -23,7 +23,7 @@ func (s *Sim) admit(p game.Player, request string) (options string, err error) {
 	if options == loop.NoOptions {
 		options = ""
 	}
-	return options, s.Knock(game.Visitor{Player: p, Options: options})
+	return options, s.knock(game.Visitor{Player: p}, options)
 }
 
 // Listing returns what the list of public rooms would show of the match, or nil for a game without Def.Listing. The
@@ -37,7 +37,9 @@ func (s *Sim) Listing() ([]byte, error) {
 
 // Knock returns what the game's door says to a visitor: nil, or the reason to refuse them. It fills in v.Free and
 // v.Now. [Sim.Join] does not ask the door, whereas a [Cluster] does.
-func (s *Sim) Knock(v game.Visitor) error {
+func (s *Sim) Knock(v game.Visitor) error { return s.knock(v, "") }
+
+func (s *Sim) knock(v game.Visitor, options string) error {
 	if s.Def.Door == nil {
 		return nil
 	}
@@ -45,5 +47,5 @@ func (s *Sim) Knock(v game.Visitor) error {
 	if s.Def.Clock {
 		v.Now = s.Now()
 	}
-	return s.Def.Door(s.Match, v)
+	return loop.AskDoor(&s.Def, s.Match, v, options)
 }

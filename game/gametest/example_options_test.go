@@ -127,7 +127,7 @@ func TestAnotherVersionKeepsTheOptionsThatFit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := sim.Knock(game.Visitor{Options: `{"color":7,"hat":1,"password":"owl"}`}); err != nil {
+	if err := sim.Def.OptionsDoor(sim.Match, game.Visitor{}, `{"color":7,"hat":1,"password":"owl"}`); err != nil {
 		t.Error(err)
 	}
 }

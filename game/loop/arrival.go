@@ -111,7 +111,7 @@ func (p *planner) refuse(x *Transfer) string {
 			return calls.RefusedLocked
 		default:
 			v := game.Visitor{Player: visitor(t.Join()), Transfer: x.Kind, From: x.From}
-			if err := p.askDoor(v, companions); err != nil {
+			if err := p.askDoor(applicant{Visitor: v}, companions); err != nil {
 				return cmp.Or(err.Error(), calls.RefusedLocked)
 			}
 			if companions++; companions > free {

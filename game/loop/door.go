@@ -44,6 +44,20 @@ const MissingText = calls.RefusedMissing
 // promiseFor is how long the seat of somebody whom the door has let in counts as promised.
 const promiseFor = 30 * time.Second
 
+// applicant is a visitor with their options.
+type applicant struct {
+	game.Visitor
+	options string
+}
+
+// AskDoor calls the door of a game that has one.
+func AskDoor(def *game.Def, m game.Match, v game.Visitor, options string) error {
+	if options != "" && def.OptionsDoor != nil {
+		return def.OptionsDoor(m, v, options)
+	}
+	return def.Door(m, v)
+}
+
 // pass is a decision of the door for somebody who has not joined yet.
 type pass struct {
 	until     uint32 // tick up to which the seat is promised
@@ -86,7 +100,7 @@ func (p *planner) knock(who journal.Join, hold uint32, behind bool) error {
 	if who.Options != "" && who.Options != NoOptions && !p.core.has(behavior.PlayerOptions) {
 		return DoorError(earlyMatchText)
 	}
-	v := game.Visitor{Player: visitor(who), Options: p.optionsOf(&who)}
+	v := applicant{game.Visitor{Player: visitor(who)}, p.optionsOf(&who)}
 	err := p.callDoor(&v, 0)
 	x, known := p.passes[who.ID]
 	switch {
@@ -98,7 +112,7 @@ func (p *planner) knock(who journal.Join, hold uint32, behind bool) error {
 	case behind && (p.waiting == nil || !errors.Is(p.callDoor(new(*p.waiting), 0), game.ErrWorldFull)):
 		return ErrBehind
 	case who.Options != "":
-		p.keepOptions(&who, v.Options)
+		p.keepOptions(&who, v.options)
 		x.held = 0 // the door has decided about other options
 	}
 	switch {
@@ -136,7 +150,7 @@ func (c *Core) awaitsStandIn(id string) bool {
 }
 
 // askDoor is callDoor unless an earlier decision holds.
-func (p *planner) askDoor(v game.Visitor, companions int) error {
+func (p *planner) askDoor(v applicant, companions int) error {
 	if x := p.passes[v.ID]; x.held >= p.rec.Tick && x.spectator == v.Spectator {
 		return nil
 	}
@@ -145,7 +159,7 @@ func (p *planner) askDoor(v game.Visitor, companions int) error {
 
 // callDoor completes a visitor, and returns a DoorError, a fullDoor or nil. companions is the number of seats that the
 // visitor's party takes before them.
-func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
+func (p *planner) callDoor(v *applicant, companions int) (refusal error) {
 	c := p.core
 	if c.def.Door == nil || c.awaitsStandIn(v.ID) {
 		return nil
@@ -169,7 +183,7 @@ func (p *planner) callDoor(v *game.Visitor, companions int) (refusal error) {
 		return DoorError(indebtedText)
 	}
 	defer c.watch.Enter().Leave()
-	if err := c.def.Door(c.world, *v); err != nil {
+	if err := AskDoor(&c.def, c.world, v.Visitor, v.options); err != nil {
 		text := game.CutText(strings.ToValidUTF8(err.Error(), "\uFFFD"), maxDoorText)
 		said := DoorError(cmp.Or(text, "you cannot enter this match"))
 		if errors.Is(err, game.ErrWorldFull) {

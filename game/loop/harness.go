@@ -76,6 +76,7 @@ func (h *Harness) hosted() game.Def {
 	def.New, def.Pinned = h.create, false
 	def.Static, def.PublicSettings = nil, nil
 	def.Viewpoint, def.Bots = nil, nil
+	def.OptionsDoor = nil // only transfers come to its door
 	if def.Door != nil {
 		def.Door = h.door
 	}

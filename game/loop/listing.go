@@ -9,7 +9,7 @@ import (
 	"github.com/overtime-server/overtime/game"
 )
 
-// listingRest is the seconds for which game.Def.Listing is not asked after a failure.
+// listingRest is the seconds for which game.Def.Listing is not asked after a panic, which may have taken long.
 const listingRest = 10
 
 // ReadListing calls game.Def.Listing, and checks the result.
@@ -36,12 +36,13 @@ func (m *Match) listing() []byte {
 			m.cfg.Log.Error("cannot read the listing of a room",
 				"match", m.cfg.ID, "game", m.cfg.Game.Name, "tick", c.tick, "err", why)
 		}
-		m.listAt = c.tick + uint32(listingRest*m.cfg.Hz)
+		m.listAt = max(1, c.tick)
 	}
 	defer func() {
 		if p := recover(); p != nil {
 			m.cfg.Stats.Panics.Add(1)
 			fail(p)
+			m.listAt += uint32(listingRest * m.cfg.Hz)
 		}
 	}()
 	defer c.watch.Enter().Leave()

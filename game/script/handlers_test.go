@@ -29,7 +29,7 @@ func TestRoom(t *testing.T) {
 		`{"length":"endless"}`: "rooms must end",
 		`{"length":"short"}`:   `"short" is none of`,
 		`{"goal":1}`:           "unknown field",
-		`[`:                    "wrong type",
+		`[`:                    "not valid JSON",
 	} {
 		var got string
 		if settings, err := def.Room([]byte(request)); err != nil {

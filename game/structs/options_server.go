@@ -47,7 +47,10 @@ func (p *program) declareOptions(def *game.Def) error {
 		return options
 	}
 	if h.door != nil {
-		r.Door = func(s unsafe.Pointer, v game.Visitor) error { return h.door(s, v, fitting(v.Options)) }
+		r.Door = func(s unsafe.Pointer, v game.Visitor) error { return h.door(s, v, fitting("")) }
+		def.OptionsDoor = func(m game.Match, v game.Visitor, options string) error {
+			return h.door(matchOf(m).forDoor(), v, fitting(options))
+		}
 	}
 	if h.join != nil {
 		r.Join = func(s unsafe.Pointer, t *Tick, p game.Player) { h.join(s, t, p, fitting(t.Options(p.Number))) }

@@ -88,7 +88,7 @@ func (p *program) prepareServer(def *game.Def) error {
 			def.Language.Name("Rules.Renamed"), def.Language.Name("Def.Renames"))
 	}
 	if r.Door != nil {
-		def.Door = func(m game.Match, v game.Visitor) error { return matchOf(m).door(v) }
+		def.Door = func(m game.Match, v game.Visitor) error { return r.Door(matchOf(m).forDoor(), v) }
 	}
 	if r.Bot != nil {
 		def.Brain = p.newBrain
@@ -281,12 +281,12 @@ func (m *match) event(e *game.Event) {
 	}
 }
 
-// door may be called before the first Step of a loaded state.
-func (m *match) door(v game.Visitor) error {
+// forDoor returns the state for the door, which may be asked before the first Step of a loaded one.
+func (m *match) forDoor() unsafe.Pointer {
 	if m.loaded && m.rules.Loaded != nil {
 		m.rules.Loaded(m.state)
 	}
-	return m.rules.Door(m.state, v)
+	return m.state
 }
 
 // Limits of what a reply repeats.

@@ -300,6 +300,9 @@ func (a *API) handleAdmit(ctx context.Context, _ string, in askAdmit) (gotAdmit,
 	}
 	if err != nil {
 		_ = m.NoteTurnedAway(id) // the match is over, or has counted its full inbox
+		if errors.Is(err, peers.ErrRefused) && rooms.Code(in.Match) != "" && m.First == 0 && m.Creator() == "" {
+			m.StopUnlessAwaited() // the door has refused the room's creator, so nobody has its code
+		}
 	} else {
 		err = m.Rename(ctx, in.Player, in.Rename)
 	}

@@ -208,6 +208,32 @@ func TestOptionsThatFailAJoinLockNobodyOut(t *testing.T) {
 	})
 }
 
+func TestARoomThatRefusesItsCreatorEnds(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{Games: clubGame(new(sync.Map))})
+		(&member{t: t}).refused(403, "wrong password", n, "rooms", `"settings":{"password":"owl"}`)
+		time.Sleep(time.Second)
+		if list := n.operate(t, "GET", "/v1/matches", ""); strings.Contains(list, `"waiting"`) {
+			t.Error(list)
+		}
+	})
+}
+
+func TestAListingReturnsAsSoonAsItFits(t *testing.T) {
+	simtest.Loopback(t, func(t *testing.T) {
+		n := start(t, cluster.Config{Games: clubGame(new(sync.Map))})
+		room := dial(t, (&member{t: t}).place(n, "rooms", `"public":true`)).await(t)
+		for _, phase := range []string{strings.Repeat("x", 300), "playing"} {
+			n.event(t, room.Match, phase)
+			time.Sleep(3 * time.Second)
+			_, list := do(t, "GET", n.url+"/v1/rooms", "")
+			if !strings.Contains(list, room.Code) || strings.Contains(list, `"listing"`) != (phase == "playing") {
+				t.Errorf("%.10s: %s", phase, list)
+			}
+		}
+	})
+}
+
 func TestWrongPasswordsAreLimited(t *testing.T) {
 	simtest.Loopback(t, func(t *testing.T) {
 		n := start(t, cluster.Config{Games: clubGame(new(sync.Map))})

@@ -27,7 +27,7 @@ var (
 	// Derived follow from the rules.
 	Derived = strings.Fields(`Reversible Atomic Kinds New Brain Bots PublicSettings Room Door ViewRows Collections
 		ExtraAxes Services TypeScript ClientTypes Unstarted Blank TypeInfo Err Named Viewpoint Grants Arrivals
-		SmallSaves MergedSaves Language Topics CompleteSettings Options Listing`)
+		SmallSaves MergedSaves Language Topics CompleteSettings Options OptionsDoor Listing`)
 
 	// LeftToGo are refused by name.
 	LeftToGo = strings.Fields(`Pinned Static`)

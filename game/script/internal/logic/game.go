@@ -9,7 +9,6 @@ package logic
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -169,11 +168,8 @@ func (p *program) room(handler int, request []byte) (settings []byte, err error)
 	if len(request) > 0 {
 		err = structs.DynamicDecode(request, t.Value(argument).Addr().Interface())
 	}
-	if err != nil {
-		return nil, errors.New("the request for a room has an unknown field, or a value of the wrong type")
-	}
-	if err := t.Check(argument); err != nil {
-		return nil, fmt.Errorf("the request for a room is invalid: %w", err)
+	if err = cmp.Or(err, t.Check(argument)); err != nil {
+		return nil, fmt.Errorf("settings: %w", err)
 	}
 	err = p.alone(handler, &exchange{}, func(w *copying.Writer) { t.Write(w, argument) },
 		func(r *copying.Reader) { settings = []byte(r.String()) })

@@ -53,7 +53,7 @@ func TestSimWhereaboutsAmongManyNodes(t *testing.T) {
 			for _, n := range w.Alive() {
 				for player, want := range seats {
 					where := find(n, player)
-					if got := where.OpenSeats(n.Config.Games[0].Name); !slices.Equal(got, []string{match}) ||
+					if got := where.OpenSeats(n.Config.Games[0].Name, ""); !slices.Equal(got, []string{match}) ||
 						want != match {
 						w.Fail("%s, %s finds %s in %v, want %s", when, n.Name, player, got, match)
 					}

@@ -36,6 +36,14 @@ func Guard(def game.Def, o Order, say func(kind, text string)) game.Def {
 			return door(m, v)
 		}
 	}
+	if door := def.OptionsDoor; door != nil {
+		def.OptionsDoor = func(m game.Match, v game.Visitor, options string) error {
+			if g, ok := m.(*guarded); ok {
+				return g.ask(func(m game.Match, v game.Visitor) error { return door(m, v, options) }, v)
+			}
+			return door(m, v, options)
+		}
+	}
 	if bots := def.Bots; bots != nil {
 		def.Bots = func(m game.Match) int { return bots(sandbox.Own(m)) }
 	}

@@ -34,7 +34,7 @@ func newPlayback(t *recording) *playback {
 func (p *playback) def() game.Def {
 	d := p.recording.def
 	d.MinClient, d.Door, d.Bots, d.Viewpoint, d.ViewRows = 0, nil, nil, nil, nil
-	d.Options, d.Listing = nil, nil
+	d.OptionsDoor, d.Listing = nil, nil
 	d.Loads, d.Unattended, d.Brain, d.Rounds = nil, true, nil, 0
 	d.Hz, d.Every = p.recording.head.Hz, p.recording.head.Every
 	d.MostSeats, d.LargeSaves = game.MostSeats, false

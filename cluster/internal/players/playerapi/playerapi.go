@@ -93,6 +93,7 @@ type API struct {
 	// each locks itself
 	limits   *limits
 	roomList roomList
+	wishes   progress.PageCache[wish, choice]
 	parties  parties
 	polls    polls
 	strays   strayRegions

@@ -49,12 +49,12 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	if err := a.takeOptions(&v, asked.brought); err != nil {
 		return Place{}, err
 	}
-	wish := sync.OnceValues(func() (controller.SeatRequest, error) { return a.seatRequest(&def, asked.Settings) })
+	request := sync.OnceValues(func() (controller.SeatRequest, error) { return a.seatRequest(&def, asked.Settings) })
 	seat, where := a.seating(r, g, v), a.whereabouts(r, host.PlayerQuery{Player: g.ID, Seats: true})
 	need := controller.SeatNeed(def.Name, regions)
 	place, err := a.inLine(r, g, need, func(access lobby.Access, called bool) (Place, error) {
 		return seat(func(who applicant) (string, directory.Record, error) {
-			in, err := wish() // the game's code runs only for an authorized player
+			in, err := request() // the game's code runs only for an authorized player
 			if err != nil {
 				return "", directory.Record{}, err
 			}
@@ -71,13 +71,41 @@ func (a *API) quickplay(r *http.Request, asked quickplayRequest) (Place, error) 
 	return place, err
 }
 
+// Def.Room is pure, and costs a game in TypeScript a call of its engine. So its results for quickplay are cached.
+const (
+	wishLife  = time.Minute
+	maxWishes = 256
+)
+
+// wish is what a player has asked quickplay for, and choice what the game has made of that.
+type (
+	wish   struct{ game, settings string }
+	choice struct {
+		settings []byte
+		key      string // see loop.ChooseSettings
+		err      error
+	}
+)
+
 // seatRequest begins the request of a player who may have asked for settings.
 func (a *API) seatRequest(def *game.Def, asked []byte) (in controller.SeatRequest, err error) {
 	in = controller.SeatRequest{Game: def.Name, Seats: def.WithDefaults().Seats, Existing: def.Worlds}
-	in.Settings, err = askRoom(def.Name, func() (settings []byte, err error) {
-		settings, in.SettingsKey, err = loop.ChooseSettings(def, asked)
-		return settings, err
-	})
+	if len(asked) == 0 {
+		return in, nil
+	}
+	choose := func(wish) (c choice) {
+		c.settings, c.err = askRoom(def.Name, func() (settings []byte, err error) {
+			settings, c.key, err = loop.ChooseSettings(def, asked)
+			return settings, err
+		})
+		return c
+	}
+	c, cached := a.wishes.Get(wish{def.Name, string(asked)}, wishLife, maxWishes, choose)
+	if !cached || c.err != nil { // an engine may have failed only once
+		c = choose(wish{})
+	}
+	in.Settings, in.SettingsKey = c.settings, c.key
+	err = c.err
 	switch {
 	case in.SettingsKey == "":
 	case a.cfg.MaxRooms == 0:

@@ -69,6 +69,10 @@ func (p *Problem) Write(w http.ResponseWriter) {
 
 // JSON answers a request with a value.
 func JSON(w http.ResponseWriter, status int, v any) {
+	if cached, ok := v.(interface{ Encoded() []byte }); ok { // a response that many clients poll
+		Send(w, status, "application/json", cached.Encoded())
+		return
+	}
 	b, err := json.Marshal(v)
 	if err != nil {
 		NewProblem(http.StatusInternalServerError, "internal", "cannot encode the response").Write(w)

@@ -20,6 +20,7 @@ import (
 // page. Each step is cached.
 
 const (
+	responseLife = 100 * time.Millisecond
 	ownRoomsLife = 200 * time.Millisecond
 	roomPageLife = 400 * time.Millisecond // on the lister, and again on the node that has asked
 	allRoomsLife = 700 * time.Millisecond
@@ -48,7 +49,12 @@ type room struct {
 type roomPage struct {
 	Rooms []room `json:"rooms"`
 	Next  string `json:"next,omitempty"`
+
+	encoded []byte
 }
+
+// Encoded is for httpapi.JSON.
+func (p roomPage) Encoded() []byte { return p.encoded }
 
 // listQuery is that of GET /v1/rooms.
 type listQuery struct {
@@ -85,6 +91,7 @@ type roomList struct {
 	own, asked, gathered, all progress.PageCache[roomQuery, []room]
 
 	filterable progress.PageCache[roomQuery, []filterableRoom] // the whole list, as the lister has it
+	responses  progress.PageCache[listQuery, roomPage]
 }
 
 func (a *API) listRooms(r *http.Request, in listQuery) (roomPage, error) {
@@ -95,7 +102,15 @@ func (a *API) listRooms(r *http.Request, in listQuery) (roomPage, error) {
 	if err != nil {
 		return roomPage{}, err
 	}
-	q := roomQuery{in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)], in.Limit}
+	in.Game, in.After = in.Game[:min(len(in.Game), maxRoomFilter)], in.After[:min(len(in.After), maxRoomFilter)]
+	respond := func(in listQuery) roomPage { return a.roomPage(roomQuery{in.Game, in.After, in.Limit}, filter) }
+	if page, cached := a.roomList.responses.Get(in, responseLife, maxRoomPages, respond); cached {
+		return page, nil
+	}
+	return respond(in), nil
+}
+
+func (a *API) roomPage(q roomQuery, filter roomValues) roomPage {
 	var list []room
 	if len(filter.listing)+len(filter.settings) > 0 {
 		list = a.filterRooms(q, filter)
@@ -104,10 +119,12 @@ func (a *API) listRooms(r *http.Request, in listQuery) (roomPage, error) {
 	} else {
 		list = a.askLister(q)
 	}
-	if len(list) > in.Limit {
-		return roomPage{list[:in.Limit], list[in.Limit-1].Code}, nil
+	page := roomPage{Rooms: list}
+	if len(list) > q.Limit {
+		page.Rooms, page.Next = list[:q.Limit], list[q.Limit-1].Code
 	}
-	return roomPage{Rooms: list}, nil
+	page.encoded, _ = json.Marshal(page) // ownRooms has taken only valid JSON
+	return page
 }
 
 func (a *API) askLister(q roomQuery) []room {

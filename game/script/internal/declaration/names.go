@@ -17,7 +17,8 @@ const identifierRule = "a name begins with a letter, and has only ASCII letters,
 // checkNames fails unless Go and all clients can have the name of a struct, and can tell its fields apart.
 func (t *typeDocument) checkNames() error {
 	if !typeName.MatchString(t.Name) {
-		return fmt.Errorf("struct %q: a name begins with a letter, and has only ASCII letters, digits and _ - :", t.Name)
+		return fmt.Errorf("struct %q: a name begins with a letter, and has only ASCII letters, digits, underscores, "+
+			"hyphens and colons", t.Name)
 	}
 	for i, f := range t.Fields {
 		if !fieldName.MatchString(f.Name) || f.Name == "__proto__" {

@@ -13,7 +13,7 @@ import (
 // A new method of the host fails here until it is held back, or listed.
 func TestEveryEffectIsHeldBack(t *testing.T) {
 	passed := strings.Fields(`Inputs Lineup Saw Saved NextID SawAt SawByKeyOnly RevisedInput LastInput Repeats
-		SaveIsLater SaveIsEarlier Leaver Causes NotePredicted`) // they change nothing
+		SaveIsLater SaveIsEarlier Leaver Options Causes NotePredicted`) // they change nothing
 	passed = append(passed, "Log", "DropDelivery", "NewID", "Reseed") // no player can tell
 	passed = append(passed, "Call", "Transfer", "Publish")            // package loop drops them
 	passed = append(passed, "SetTeam")                                // attempt takes it back

@@ -185,9 +185,15 @@ func TestSimEntryBehindAPartitionEndsTheEarlierSeat(t *testing.T) {
 		t.Skip("long simulation: make test-sim")
 	}
 	atTables(t, 0, []int{2}, func(w tables) {
+		// A new name needs the lobby, which stays with the first voter. So the earlier seat must be on the other node.
+		there := slices.MinFunc(w.Alive(), func(a, b *simtest.Node) int {
+			return strings.Compare(a.Peers.ID(), b.Peers.ID())
+		})
 		first := w.open("ga", "live", "north")
+		for k := 0; w.owner(first.match) == there && k < 20; k++ {
+			first = w.open("ga", "live", fmt.Sprint("north", k))
+		}
 		w.Endure(12 * time.Second)
-		there := w.other(w.owner(first.match))
 		mend := w.CutFromPeers(there)
 		w.untilForgotten(there, first)
 		w.Endure(directory.DropAfter)

@@ -38,7 +38,17 @@ func TestPrivateFilesAreNotServed(t *testing.T) {
 }
 
 func TestServesPageAndClient(t *testing.T) {
-	for path, want := range map[string]string{"/": "<!doctype html>", "/app.js": "WebSocket", "/style.css": "--bg", "/overtime.js": "WebSocket", "/overtime-predict.js": "Predictor", "/overtime-marked.js": "overtime.v1.z", "/overtime-local.js": "Worker", "/overtime-live.js": "liveState", "/overtime.d.ts": "declare class Client"} {
+	for path, want := range map[string]string{
+		"/":                    "<!doctype html>",
+		"/app.js":              "WebSocket",
+		"/style.css":           "--bg",
+		"/overtime.js":         "WebSocket",
+		"/overtime-predict.js": "Predictor",
+		"/overtime-marked.js":  "overtime.v1.z",
+		"/overtime-local.js":   "Worker",
+		"/overtime-live.js":    "liveState",
+		"/overtime.d.ts":       "declare class Client",
+	} {
 		w := get("GET", path)
 		if w.Code != 200 || !strings.Contains(w.Body.String(), want) || w.Header().Get("Content-Type") != served[path] {
 			t.Errorf("%s: %d %q", path, w.Code, w.Header().Get("Content-Type"))
